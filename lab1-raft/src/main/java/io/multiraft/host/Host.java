@@ -99,6 +99,11 @@ public final class Host implements AutoCloseable {
         return listenAddress;
     }
 
+    /** The timer of the event loop's stages, which only the node's own thread may use. */
+    public StageTimer stageTimer() {
+        return nodeLoop.stageTimer();
+    }
+
     /**
      * Creates the node and starts it. May be called only once. A node without {@link HostConfig#peers} starts
      * immediately. Other nodes start as soon as a request from a peer arrives or all peers are connected, at the latest

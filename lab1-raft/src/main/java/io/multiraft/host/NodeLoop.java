@@ -2,6 +2,7 @@
 package io.multiraft.host;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.host.StageTimer.Stage;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.Address;
@@ -46,6 +47,7 @@ final class NodeLoop {
     private final Queue<QueuedEvent> eventQueue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
     private final Timers timers = new Timers();
+    private final StageTimer stageTimer = new StageTimer();
     private Optional<NodePort> node = Optional.empty();
     private boolean stopped;
     private boolean commitScheduled;
@@ -53,7 +55,7 @@ final class NodeLoop {
     private long nextWakeUpMicros = Long.MAX_VALUE;
 
     /** An event that the node has not handled yet; {@code bytes} is the size of its message. */
-    private record QueuedEvent(int bytes, Runnable handler) {}
+    private record QueuedEvent(int bytes, long queuedNanos, Runnable handler) {}
 
     /** Receives the node's trace events. */
     interface TraceListener {
@@ -82,6 +84,10 @@ final class NodeLoop {
         this.onFailure = onFailure;
     }
 
+    StageTimer stageTimer() {
+        return stageTimer;
+    }
+
     // ---- Events ----------------------------------------------------------------------------------------------------
 
     /** Creates the node and delivers its start event, unless the loop has stopped. */
@@ -106,7 +112,9 @@ final class NodeLoop {
             TransportListener.ReplySender replySender,
             Runnable onHandled) {
         enqueue(payload.size(), () -> {
+            long startNanos = stageTimer.start();
             deliver(new NodeEvent.Request(output.register(replySender), from, method, payload));
+            stageTimer.stop(Stage.REQUEST_HANDLER, startNanos);
             onHandled.run();
         });
     }
@@ -114,7 +122,10 @@ final class NodeLoop {
     /** Queues the reply to a call of this node. */
     void enqueueReply(long callId, ByteString payload, Runnable onHandled) {
         enqueue(payload.size(), () -> {
+            stageTimer.stopRoundTrip(callId);
+            long startNanos = stageTimer.start();
             deliver(new NodeEvent.Reply(callId, payload));
+            stageTimer.stop(Stage.REPLY_HANDLER, startNanos);
             onHandled.run();
         });
     }
@@ -125,7 +136,7 @@ final class NodeLoop {
     }
 
     private void enqueue(int bytes, Runnable handler) {
-        eventQueue.add(new QueuedEvent(bytes, handler));
+        eventQueue.add(new QueuedEvent(bytes, stageTimer.start(), handler));
         scheduleBatch();
     }
 
@@ -169,6 +180,7 @@ final class NodeLoop {
                 return;
             }
             bytes += event.bytes();
+            stageTimer.stop(Stage.QUEUE, event.queuedNanos());
             event.handler().run();
         }
     }
@@ -209,6 +221,9 @@ final class NodeLoop {
             timers.cancel(timer.name());
         } else if (effect instanceof NodeEffect.Traced traced) {
             listener.traceEmitted(now, traced.event());
+        } else if (effect instanceof NodeEffect.Call call) {
+            stageTimer.startRoundTrip(call.callId());
+            output.add(call);
         } else {
             // The buffer ignores writes, which NodeRuntime has already applied, and reports, which only the grader
             // needs.
@@ -244,7 +259,9 @@ final class NodeLoop {
         if ((uncommitted.hasDurableWrites() || uncommitted.bytes() >= limits.maxRelaxedBytes()) && !tryCommit()) {
             return;
         }
+        long startNanos = stageTimer.start();
         output.release();
+        stageTimer.stop(Stage.SEND, startNanos);
         reclaimSpace();
         scheduleNext();
     }
@@ -252,7 +269,9 @@ final class NodeLoop {
     /** Commits all outstanding writes. Returns false if this fails; the node has then failed, too. */
     private boolean tryCommit() {
         try {
+            long startNanos = stageTimer.start();
             storage.commit();
+            stageTimer.stop(Stage.SYNC, startNanos);
             return true;
         } catch (Throwable e) { // as in deliver
             fail("a commit to disk", e);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.bench.BenchCommand;
 import io.multiraft.grader.classroom.cli.ClassCommand;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.cluster.cli.BenchCommand;
 import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.ConfigClientCommand;
 import io.multiraft.grader.cluster.cli.KvCommand;

@@ -5,11 +5,11 @@ package io.multiraft.grader.cluster;
 public final class CannotRunException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    CannotRunException(String message) {
+    public CannotRunException(String message) {
         super(message);
     }
 
-    CannotRunException(String message, Throwable cause) {
+    public CannotRunException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -20,6 +20,9 @@ public sealed interface Destination {
     /** The layers whose code these clients need. */
     List<Layer> layers();
 
+    /** The servers of each group that stores keys. May query the config servers. */
+    List<List<Address>> groups();
+
     /** Creates a client, without starting it, from the implementations of {@link #layers}. */
     KvClient createClient(Implementations code, KvClientOptions options);
 
@@ -38,6 +41,11 @@ public sealed interface Destination {
         @Override
         public List<Layer> layers() {
             return ProcessLayers.KV_CLIENT;
+        }
+
+        @Override
+        public List<List<Address>> groups() {
+            return List.of(servers);
         }
 
         @Override
@@ -60,6 +68,12 @@ public sealed interface Destination {
         @Override
         public List<Layer> layers() {
             return ProcessLayers.SHARD_CLIENT;
+        }
+
+        @Override
+        public List<List<Address>> groups() {
+            Config config = ShardedStatusQuery.queryConfig(configServers);
+            return config == null ? List.of() : List.copyOf(config.groups().values());
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.multiraft.host.server;
 import com.google.protobuf.ByteString;
 import io.multiraft.host.Host;
 import io.multiraft.host.HostConfig;
+import io.multiraft.host.rpc.StagesReply;
 import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
@@ -91,6 +92,11 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
                     reply.send(ByteString.EMPTY);
                 }));
         return host.submit(RUN, Keys.ofLong(actionId)).thenApply(done -> result.get());
+    }
+
+    /** Calls {@link io.multiraft.host.StageTimer#reset} on the event loop. */
+    public CompletableFuture<StagesReply> resetStageTimer(boolean enable) {
+        return call(0, (client, onResult) -> onResult.accept(host.stageTimer().reset(enable)));
     }
 
     /** Stops all clients; pending results fail. Does nothing if the clients are already stopped. */

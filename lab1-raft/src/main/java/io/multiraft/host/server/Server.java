@@ -57,7 +57,8 @@ public final class Server implements AutoCloseable {
                 .withListener(listener)
                 .withRoutes(routes)
                 .withPeers(definition.peers());
-        return new Server(Host.open(config, storage), new StatusReportingNode(definition, dataDirectory));
+        Host host = Host.open(config, storage);
+        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageTimer()));
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
+import io.multiraft.host.StageTimer;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
@@ -24,16 +25,19 @@ final class StatusReportingNode implements Node {
 
     private final ServerDefinition definition;
     private final Path dataDirectory;
+    private final StageTimer stageTimer;
 
-    StatusReportingNode(ServerDefinition definition, Path dataDirectory) {
+    StatusReportingNode(ServerDefinition definition, Path dataDirectory, StageTimer stageTimer) {
         this.definition = definition;
         this.dataDirectory = dataDirectory;
+        this.stageTimer = stageTimer;
     }
 
     @Override
     public void start(NodeContext context, Services services) {
         definition.node().start(context, services);
         services.handle(StatusServiceGrpc.getStatusMethod(), request -> status());
+        services.handle(StatusServiceGrpc.getMeasureStagesMethod(), request -> stageTimer.reset(request.getEnabled()));
         services.handleTask(STATUS, (none, reply) -> reply.send(status().toByteString()));
     }
 

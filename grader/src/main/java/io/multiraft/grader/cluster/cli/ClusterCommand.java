@@ -12,5 +12,5 @@ import picocli.CommandLine.Command;
         subcommands = {ClusterUpCommand.class, ClusterStatusCommand.class})
 public final class ClusterCommand {
     /** Ends the example in the help of commands that connect to a cluster. */
-    static final String NEEDS_CLUSTER = "%n         (start a cluster first: ./lab cluster up)%n%n";
+    public static final String NEEDS_CLUSTER = "%n         (start a cluster first: ./lab cluster up)%n%n";
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Options that choose the cluster for a client's commands: by address, environment variable or data directory. */
-final class DestinationOptions {
+public final class DestinationOptions {
     private static final String SERVERS_VARIABLE = "LAB_SERVERS";
 
     @Option(
@@ -36,8 +36,13 @@ final class DestinationOptions {
                             + " given: the cluster that was started without --data.")
     private Path data;
 
+    /** Whether one of these options was given. */
+    public boolean isGiven() {
+        return servers != null || configServers != null || data != null;
+    }
+
     /** The chosen cluster. */
-    Destination destination() {
+    public Destination destination() {
         if (servers != null && configServers != null) {
             throw new IllegalArgumentException(
                     "--servers and --config cannot be combined: they name different kinds of clusters");

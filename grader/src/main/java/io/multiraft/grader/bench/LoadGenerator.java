@@ -1,70 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.grader.bench;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.host.server.ClientHost;
-import io.multiraft.kv.KvClient;
-import io.multiraft.kv.KvClientOptions;
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.host.LatencyHistogram;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
-import io.multiraft.node.Address;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * Generates load with a fixed number of clients (closed loop): each client sends its next command as soon as it has the
- * result of the previous one. All clients run on the event loop of one {@link ClientHost}, and so does the measurement.
+ * result of the previous one.
  */
-public final class LoadGenerator implements AutoCloseable {
+final class LoadGenerator {
     private final Workload workload;
     private final int clientCount;
-    private final ClientHost<KvClient> clients;
+    private final LoadClients clients;
     private final List<List<ByteString>> keysByBucket;
     private final ByteString value;
-    private final RandomGenerator random = new SplittableRandom();
 
-    private LoadGenerator(Workload workload, int clientCount, ClientHost<KvClient> clients) {
+    LoadGenerator(Workload workload, int clientCount, LoadClients clients) {
         this.workload = workload;
         this.clientCount = clientCount;
         this.clients = clients;
         this.keysByBucket = workload.keysByBucket();
         byte[] bytes = new byte[workload.valueBytes()];
-        random.nextBytes(bytes);
+        ThreadLocalRandom.current().nextBytes(bytes);
         this.value = ByteString.copyFrom(bytes);
-    }
-
-    /**
-     * Starts the clients, which are idle at first.
-     *
-     * @param factory creates a client, without starting it
-     * @param timeout time limit for each command
-     */
-    public static LoadGenerator open(
-            Function<KvClientOptions, KvClient> factory, Workload workload, int clientCount, Duration timeout) {
-        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
-        List<KvClient> clients = IntStream.range(0, clientCount)
-                .mapToObj(number -> factory.apply(options))
-                .toList();
-        Address name = new Address("load-" + ProcessHandle.current().pid());
-        try {
-            return new LoadGenerator(workload, clientCount, ClientHost.open(name, clients));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -72,15 +45,14 @@ public final class LoadGenerator implements AutoCloseable {
      *
      * @throws CannotRunException if a write fails
      */
-    public void populateKeys() {
-        int[] lastKey = {-1};
-        Measurement measurement = new Measurement(System.nanoTime(), Long.MAX_VALUE);
-        runClients(
-                measurement,
-                client -> ++lastKey[0] < workload.keyCount() && measurement.errors == 0
-                        ? Workload.put(lastKey[0], value)
-                        : null);
-        if (measurement.errors > 0) {
+    void populateKeys() {
+        AtomicInteger nextKey = new AtomicInteger();
+        Measurement measurement = new Measurement(System.nanoTime(), 0);
+        runClients(measurement, client -> {
+            int key = nextKey.getAndIncrement();
+            return key < workload.keyCount() && measurement.firstError == null ? Workload.put(key, value) : null;
+        });
+        if (measurement.firstError != null) {
             throw new CannotRunException("cannot write the initial values: " + measurement.firstError);
         }
     }
@@ -89,13 +61,13 @@ public final class LoadGenerator implements AutoCloseable {
      * Generates load for {@code warmUp} and then for {@code measured}. Of the warm-up, only errors are reported.
      * Returns when all clients are idle.
      */
-    public LoadReport measure(Duration warmUp, Duration measured) {
+    LoadReport measure(Duration warmUp, Duration measured) {
         long beginNanos = System.nanoTime() + warmUp.toNanos();
-        Measurement measurement = new Measurement(beginNanos, beginNanos + measured.toNanos());
+        Measurement measurement = new Measurement(beginNanos, (int) measured.toSeconds());
         runClients(
                 measurement,
                 client -> System.nanoTime() - measurement.endNanos < 0
-                        ? workload.randomCommand(keysOf(client), random, value)
+                        ? workload.randomCommand(keysOf(client), ThreadLocalRandom.current(), value)
                         : null);
         return measurement.report();
     }
@@ -104,38 +76,29 @@ public final class LoadGenerator implements AutoCloseable {
         return keysByBucket.get(workload.bucketCount() == 0 ? 0 : workload.bucketOf(client));
     }
 
-    /** Runs each client until {@code nextCommand}, called on the event loop, returns null for the client's number. */
+    /** Runs each client until {@code nextCommand} returns null for the client's number. */
     private void runClients(Measurement measurement, IntFunction<KvCommand> nextCommand) {
-        List<CompletableFuture<Boolean>> completions = new ArrayList<>();
+        List<CompletableFuture<?>> completions = new ArrayList<>();
         for (int i = 0; i < clientCount; i++) {
             int number = i;
-            completions.add(clients.call(
-                    i, (client, onFinished) -> runClient(number, client, measurement, nextCommand, onFinished)));
+            completions.add(clients.run(onFinished -> runClient(number, measurement, nextCommand, onFinished)));
         }
         completions.forEach(CompletableFuture::join);
     }
 
     private void runClient(
-            int number,
-            KvClient client,
-            Measurement measurement,
-            IntFunction<KvCommand> nextCommand,
-            Consumer<Boolean> onFinished) {
+            int number, Measurement measurement, IntFunction<KvCommand> nextCommand, Runnable onFinished) {
+
         KvCommand command = nextCommand.apply(number);
         if (command == null) {
-            onFinished.accept(true);
+            onFinished.run();
             return;
         }
         long sentNanos = System.nanoTime();
-        client.execute(command, result -> {
+        clients.execute(number, command, result -> {
             measurement.recordResult(number, result, sentNanos, System.nanoTime());
-            runClient(number, client, measurement, nextCommand, onFinished);
+            runClient(number, measurement, nextCommand, onFinished);
         });
-    }
-
-    @Override
-    public void close() {
-        clients.close();
     }
 
     /** Counts the commands that end between two points in time; errors are always counted. */
@@ -143,17 +106,18 @@ public final class LoadGenerator implements AutoCloseable {
         private final long beginNanos;
         private final long endNanos;
         private final LatencyHistogram latencies = new LatencyHistogram();
-        private final List<Long> perSecond = new ArrayList<>();
+        private final long[] perSecond;
         private final long[] slowestMicros = new long[clientCount];
         private long errors;
-        private String firstError;
+        private volatile String firstError;
 
-        Measurement(long beginNanos, long endNanos) {
+        Measurement(long beginNanos, int seconds) {
             this.beginNanos = beginNanos;
-            this.endNanos = endNanos;
+            this.endNanos = beginNanos + TimeUnit.SECONDS.toNanos(seconds);
+            this.perSecond = new long[seconds];
         }
 
-        void recordResult(int client, KvResult result, long sentNanos, long nowNanos) {
+        synchronized void recordResult(int client, KvResult result, long sentNanos, long nowNanos) {
             boolean isError = result instanceof KvResult.GaveUp || result instanceof KvResult.TooLarge;
             if (isError) {
                 errors++;
@@ -162,11 +126,7 @@ public final class LoadGenerator implements AutoCloseable {
                 long micros = TimeUnit.NANOSECONDS.toMicros(nowNanos - sentNanos);
                 latencies.record(micros);
                 slowestMicros[client] = Math.max(slowestMicros[client], micros);
-                int second = (int) TimeUnit.NANOSECONDS.toSeconds(nowNanos - beginNanos);
-                while (perSecond.size() <= second) {
-                    perSecond.add(0L);
-                }
-                perSecond.set(second, perSecond.get(second) + 1);
+                perSecond[(int) TimeUnit.NANOSECONDS.toSeconds(nowNanos - beginNanos)]++;
             }
         }
 
@@ -178,8 +138,8 @@ public final class LoadGenerator implements AutoCloseable {
             return slowest;
         }
 
-        LoadReport report() {
-            double seconds = (endNanos - beginNanos) / 1e9;
+        synchronized LoadReport report() {
+            double seconds = perSecond.length;
             return new LoadReport(
                     workload.kind().name().toLowerCase(Locale.ROOT),
                     clientCount,
@@ -192,7 +152,7 @@ public final class LoadGenerator implements AutoCloseable {
                     latencies.quantileMicros(990) / 1e3,
                     latencies.quantileMicros(999) / 1e3,
                     latencies.maxMicros() / 1e3,
-                    List.copyOf(perSecond),
+                    Arrays.stream(perSecond).boxed().toList(),
                     errors,
                     firstError,
                     workload.bucketCount() == 0 ? null : slowestByBucket(),

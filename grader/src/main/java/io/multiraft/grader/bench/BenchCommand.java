@@ -1,23 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster.cli;
+package io.multiraft.grader.bench;
 
-import io.multiraft.grader.cluster.BucketMover;
+import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.LoadGenerator;
-import io.multiraft.grader.cluster.LoadReport;
-import io.multiraft.grader.cluster.Workload;
+import io.multiraft.grader.cluster.cli.ClusterCommand;
+import io.multiraft.grader.cluster.cli.DestinationOptions;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.run.Json;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -66,9 +71,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "S",
-            description = "Duration of the warm-up before the measurement in seconds. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "5")
-    private int warmUp;
+            description = "Duration of the warm-up before the measurement in seconds. Default: 5; with --against, 30.")
+    private Integer warmUpSeconds;
 
     @Option(
             names = "--value-size",
@@ -101,6 +105,25 @@ public final class BenchCommand implements Callable<Integer> {
             defaultValue = "0")
     private int moves;
 
+    @Option(
+            names = "--stages",
+            description = "Also show where the clients and each server spend their time, for example in syncs.")
+    private boolean stages;
+
+    @Option(
+            names = "--against",
+            paramLabel = "etcd|jraft|rheakv",
+            description = "Compare with another system instead of measuring a running cluster. Starts three servers of"
+                    + " each system. etcd must be installed; the others are downloaded with Maven.")
+    private OtherSystem against;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "With --against: number of measurements of each system. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "5")
+    private int rounds;
+
     @Mixin
     private DestinationOptions destinationOptions;
 
@@ -112,10 +135,28 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (clients < 1 || seconds < 1 || keys < 1 || timeout < 1 || warmUp < 0 || valueBytes < 0 || moves < 0) {
-            throw new IllegalArgumentException("--clients, --seconds, --keys and --timeout must be positive;"
-                    + " --warm-up, --value-size and --moves must not be negative");
+        checkOptions();
+        return against == null ? measureRunningCluster() : compare();
+    }
+
+    private void checkOptions() {
+        if (clients < 1 || seconds < 1 || keys < 1 || timeout < 1 || rounds < 1) {
+            throw new IllegalArgumentException("--clients, --seconds, --keys, --timeout and --rounds must be positive");
+        } else if (warmUp().isNegative() || valueBytes < 0 || moves < 0) {
+            throw new IllegalArgumentException("--warm-up, --value-size and --moves must not be negative");
+        } else if (against != null && (stages || moves > 0 || destinationOptions.isGiven())) {
+            throw new IllegalArgumentException(
+                    "--against starts its own servers: use it without --stages, --moves, --servers, --config and --data");
+        } else if (stages && json) {
+            throw new IllegalArgumentException("--stages prints tables: use it without --json");
         }
+    }
+
+    private Duration warmUp() {
+        return Duration.ofSeconds(Objects.requireNonNullElse(warmUpSeconds, against == null ? 5 : 30));
+    }
+
+    private int measureRunningCluster() {
         Destination target = destinationOptions.destination();
         Implementations code = layers.loadRunnable(target.layers(), notice -> {});
         if (moves == 0) {
@@ -131,10 +172,7 @@ public final class BenchCommand implements Callable<Integer> {
                         + mover.bucketCount() + " or more");
             }
             return run(
-                    target,
-                    code,
-                    mover.bucketCount(),
-                    () -> mover.move(moves, Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds)));
+                    target, code, mover.bucketCount(), () -> mover.move(moves, warmUp(), Duration.ofSeconds(seconds)));
         }
     }
 
@@ -143,15 +181,15 @@ public final class BenchCommand implements Callable<Integer> {
             Implementations code,
             int buckets,
             Supplier<CompletableFuture<Set<Integer>>> startMoves) {
-        Workload workload = new Workload(kind, keys, valueBytes, buckets);
         PrintWriter out = spec.commandLine().getOut();
-        try (LoadGenerator load = LoadGenerator.open(
-                options -> target.createClient(code, options), workload, clients, Duration.ofSeconds(timeout))) {
-            if (kind != Workload.Kind.PUT) {
-                load.populateKeys();
-            }
+        try (LabClients labs = LabClients.open(target, code, clients, Duration.ofSeconds(timeout))) {
+            LoadGenerator load = prepareLoad(labs, buckets);
             CompletableFuture<Set<Integer>> moved = startMoves.get();
-            LoadReport report = load.measure(Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds));
+            Executor afterWarmUp = CompletableFuture.delayedExecutor(warmUp().toSeconds(), TimeUnit.SECONDS);
+            Optional<CompletableFuture<StageTable>> stageTable = stages
+                    ? Optional.of(CompletableFuture.supplyAsync(() -> StageTable.start(target, labs), afterWarmUp))
+                    : Optional.empty();
+            LoadReport report = load.measure(warmUp(), Duration.ofSeconds(seconds));
             if (buckets > 0) {
                 report = report.withMovedBuckets(moved.join());
             }
@@ -159,9 +197,59 @@ public final class BenchCommand implements Callable<Integer> {
                 out.println(Json.toIndentedText(report));
             } else {
                 print(out, report);
+                stageTable.ifPresent(table -> table.join().print(out));
             }
             return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
         }
+    }
+
+    private LoadGenerator prepareLoad(LoadClients loadClients, int buckets) {
+        LoadGenerator load = new LoadGenerator(new Workload(kind, keys, valueBytes, buckets), clients, loadClients);
+        if (kind != Workload.Kind.PUT) {
+            load.populateKeys();
+        }
+        return load;
+    }
+
+    private int compare() {
+        PrintWriter out = spec.commandLine().getOut();
+        line(
+                spec.commandLine().getErr(),
+                "starting the servers; the comparison then takes %d s",
+                2 * (warmUp().toSeconds() + (long) rounds * seconds));
+        try (TemporaryCluster otherCluster = new TemporaryCluster(against.label());
+                LoadClients other = against.start(otherCluster, Duration.ofSeconds(timeout));
+                TemporaryCluster labsCluster = new TemporaryCluster("labs");
+                LoadClients labs = LabClients.start(labsCluster, layers, clients, Duration.ofSeconds(timeout))) {
+            Comparison comparison = measureInTurns(prepareLoad(labs, 0), prepareLoad(other, 0));
+            if (json) {
+                out.println(Json.toIndentedText(comparison));
+            } else {
+                comparison.print(out);
+            }
+            return comparison.firstError().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
+        } catch (IOException e) {
+            throw new CannotRunException("cannot start the servers: " + e.getMessage(), e);
+        }
+    }
+
+    private Comparison measureInTurns(LoadGenerator labs, LoadGenerator other) {
+        List<Comparison.Round> results = new ArrayList<>();
+        Duration measured = Duration.ofSeconds(seconds);
+        for (int number = 1; number <= rounds; number++) {
+            Duration warmUp = number == 1 ? warmUp() : Duration.ZERO;
+            Comparison.Round round =
+                    new Comparison.Round(labs.measure(warmUp, measured), other.measure(warmUp, measured));
+            line(
+                    spec.commandLine().getErr(),
+                    "round %d: labs %s; %s %s",
+                    number,
+                    round.labs().summary(),
+                    against.label(),
+                    round.other().summary());
+            results.add(round);
+        }
+        return new Comparison(against.label(), results);
     }
 
     private static void printMoved(PrintWriter out, Map<Integer, Double> slowestByBucket, Set<Integer> moved) {
@@ -190,7 +278,7 @@ public final class BenchCommand implements Callable<Integer> {
                 report.keys(),
                 report.valueBytes(),
                 report.seconds(),
-                warmUp);
+                warmUp().toSeconds());
         line(
                 out,
                 "%,.0f operations/s   p50 %.2f ms   p99 %.2f ms   p99.9 %.2f ms   max %.2f ms   errors %,d",

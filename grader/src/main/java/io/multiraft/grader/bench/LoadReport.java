@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.grader.bench;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,7 +16,7 @@ import java.util.Set;
  * @param seconds length of the measurement
  * @param operations number of commands that succeeded during the measurement
  * @param p50 median latency; {@code p99} and {@code p999} are the 99th and 99.9th percentiles
- * @param perSecond number of successful commands in each second, up to the last second that has any
+ * @param perSecond number of successful commands in each second
  * @param errors number of commands that failed or got no result, in the warm-up or the measurement
  * @param firstError the first error in words; null if there was none
  * @param slowestByBucket the highest latency by bucket; null unless each client uses only keys of one bucket
@@ -38,6 +39,11 @@ public record LoadReport(
         String firstError,
         Map<Integer, Double> slowestByBucket,
         Set<Integer> moved) {
+
+    /** Throughput and 99th percentile in a few words. */
+    String summary() {
+        return String.format(Locale.ROOT, "%,.0f/s, p99 %.2f ms", operationsPerSecond, p99);
+    }
 
     /** The same report for a measurement during which {@code buckets} were moved. */
     public LoadReport withMovedBuckets(Set<Integer> buckets) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.host;
 
 /**
  * A histogram of latencies with a relative error of at most 2 %, for latencies of up to about an hour. From 64 µs on,
  * the range between two powers of two is divided into 64 slots. Not thread-safe.
  */
-final class LatencyHistogram {
+public final class LatencyHistogram {
     private static final int SLOT_BITS = 6;
     private static final int SLOTS_PER_POWER = 1 << SLOT_BITS;
     private static final int POWERS = 26;
@@ -15,7 +15,7 @@ final class LatencyHistogram {
     private long maxMicros;
 
     /** Adds a latency. */
-    void record(long micros) {
+    public void record(long micros) {
         long nonNegative = Math.max(0, micros);
         counts[Math.min(slotOf(nonNegative), counts.length - 1)]++;
         count++;
@@ -37,17 +37,17 @@ final class LatencyHistogram {
     }
 
     /** Number of recorded latencies. */
-    long count() {
+    public long count() {
         return count;
     }
 
     /** The highest recorded latency. */
-    long maxMicros() {
+    public long maxMicros() {
         return maxMicros;
     }
 
     /** The quantile for {@code permille}, for example 990 for the 99th percentile; 0 if the histogram is empty. */
-    long quantileMicros(double permille) {
+    public long quantileMicros(double permille) {
         long rank = (long) Math.ceil(count * permille / 1_000);
         long seen = 0;
         for (int slot = 0; slot < counts.length; slot++) {

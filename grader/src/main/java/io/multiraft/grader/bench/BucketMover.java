@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.grader.bench;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * Moves buckets between the groups of a running cluster, one after the other, each to the group with the next higher
  * gid, or from the last group to the first.
  */
-public final class BucketMover implements AutoCloseable {
+final class BucketMover implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final BlockingConfigClient session;

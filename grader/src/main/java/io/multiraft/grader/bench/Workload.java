@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.grader.bench;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.kv.KvCommands;

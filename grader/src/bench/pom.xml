@@ -1,0 +1,92 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- SPDX-License-Identifier: Apache-2.0 -->
+<!-- The stores with which ./lab bench compares the labs. Only that command builds this project, with one profile. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>io.multiraft</groupId>
+  <artifactId>bench</artifactId>
+  <version>1</version>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <target>target</target>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>1.7.36</version>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <id>jraft</id>
+      <properties>
+        <store>JRaftStore</store>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.alipay.sofa</groupId>
+          <artifactId>jraft-core</artifactId>
+          <version>1.4.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>rheakv</id>
+      <properties>
+        <store>RheaStore</store>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.alipay.sofa</groupId>
+          <artifactId>jraft-rheakv-core</artifactId>
+          <version>1.3.15.bugfix</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
+  <build>
+    <directory>${target}</directory>
+    <sourceDirectory>java</sourceDirectory>
+    <finalName>store</finalName>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration>
+          <includes>
+            <include>**/${store}.java</include>
+          </includes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.4.2</version>
+        <configuration>
+          <archive>
+            <manifest>
+              <addClasspath>true</addClasspath>
+              <classpathPrefix>dependency/</classpathPrefix>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
