@@ -31,8 +31,8 @@ import java.util.function.Supplier;
  *       began.
  *   <li>{@link #finishBatch}: if there are durable writes, calls marked {@code beforeFsync} are sent before the commit.
  *       The commit is then a separate task, because Netty writes to the socket only when the current task ends.
- *   <li>{@link #commitAndRelease}: if there are durable writes, or too many relaxed ones, all writes are committed and
- *       synced. Then the remaining messages are sent.
+ *   <li>{@link #commitAndRelease}: if there are durable writes, or if relaxed ones are too many or too old, all writes
+ *       are committed and synced. Then the remaining messages are sent.
  * </ol>
  */
 final class NodeLoop {
@@ -51,7 +51,11 @@ final class NodeLoop {
     private Optional<NodePort> node = Optional.empty();
     private boolean stopped;
     private boolean commitScheduled;
-    private boolean relaxedCommitScheduled;
+
+    /** When the uncommitted relaxed writes must be committed; {@code Long.MAX_VALUE} if there are none. */
+    private long commitDueMicros = Long.MAX_VALUE;
+
+    private long batchStartMicros;
     private long nextWakeUpMicros = Long.MAX_VALUE;
 
     /** An event that the node has not handled yet; {@code bytes} is the size of its message. */
@@ -166,7 +170,7 @@ final class NodeLoop {
         if (stopped || commitScheduled || node.isEmpty()) {
             return; // commitAndRelease or start will schedule the next batch
         }
-        long batchStartMicros = nowMicros();
+        batchStartMicros = nowMicros();
         handleQueuedEvents();
         fireDueTimers(batchStartMicros);
         finishBatch();
@@ -216,7 +220,8 @@ final class NodeLoop {
 
     private void carryOut(NodeEffect effect, long now) {
         if (effect instanceof NodeEffect.SetTimer timer) {
-            timers.set(timer.name(), now + timer.delayMicros());
+            // A timer without a delay fires in the current batch, so that it shares the batch's sync.
+            timers.set(timer.name(), timer.delayMicros() == 0 ? batchStartMicros : now + timer.delayMicros());
         } else if (effect instanceof NodeEffect.CancelTimer timer) {
             timers.cancel(timer.name());
         } else if (effect instanceof NodeEffect.Traced traced) {
@@ -255,15 +260,21 @@ final class NodeLoop {
         if (stopped) {
             return;
         }
-        DurableStorage.Uncommitted uncommitted = storage.uncommitted();
-        if ((uncommitted.hasDurableWrites() || uncommitted.bytes() >= limits.maxRelaxedBytes()) && !tryCommit()) {
+        if (isCommitDue() && !tryCommit()) {
             return;
         }
         long startNanos = stageTimer.start();
         output.release();
         stageTimer.stop(Stage.SEND, startNanos);
-        reclaimSpace();
+
         scheduleNext();
+    }
+
+    private boolean isCommitDue() {
+        DurableStorage.Uncommitted uncommitted = storage.uncommitted();
+        return uncommitted.hasDurableWrites()
+                || uncommitted.bytes() >= limits.maxRelaxedBytes()
+                || nowMicros() >= commitDueMicros;
     }
 
     /** Commits all outstanding writes. Returns false if this fails; the node has then failed, too. */
@@ -272,27 +283,11 @@ final class NodeLoop {
             long startNanos = stageTimer.start();
             storage.commit();
             stageTimer.stop(Stage.SYNC, startNanos);
+            commitDueMicros = Long.MAX_VALUE;
             return true;
         } catch (Throwable e) { // as in deliver
             fail("a commit to disk", e);
             return false;
-        }
-    }
-
-    /** Runs one bounded step of the storage's background work. What it writes is part of the next commit. */
-    private void reclaimSpace() {
-        try {
-            storage.reclaimSpace();
-        } catch (Throwable e) { // as in deliver
-            fail("reclaiming disk space", e);
-        }
-    }
-
-    private void commitRelaxedWrites() {
-        relaxedCommitScheduled = false;
-        if (!stopped && !commitScheduled && storage.uncommitted().bytes() > 0 && tryCommit()) {
-            reclaimSpace();
-            scheduleNext();
         }
     }
 
@@ -301,20 +296,17 @@ final class NodeLoop {
         if (stopped) {
             return;
         }
-        if (storage.uncommitted().bytes() > 0 && !relaxedCommitScheduled) {
-            relaxedCommitScheduled = true;
-            schedule(
-                    this::commitRelaxedWrites,
-                    TimeUnit.NANOSECONDS.toMicros(limits.maxRelaxedDelay().toNanos()));
+        if (storage.uncommitted().bytes() > 0 && commitDueMicros == Long.MAX_VALUE) {
+            commitDueMicros = nowMicros() + limits.maxRelaxedDelay().toNanos() / 1_000;
         }
         if (!eventQueue.isEmpty()) {
             scheduleBatch();
         }
-        scheduleTimerWakeUp();
+        scheduleWakeUp();
     }
 
-    private void scheduleTimerWakeUp() {
-        long next = timers.nextDueMicros().orElse(Long.MAX_VALUE);
+    private void scheduleWakeUp() {
+        long next = Math.min(commitDueMicros, timers.nextDueMicros().orElse(Long.MAX_VALUE));
         if (next < nextWakeUpMicros) {
             nextWakeUpMicros = next;
             schedule(() -> wakeUp(next), Math.max(0, next - nowMicros()));

@@ -66,11 +66,6 @@ final class CommitObservingStorage implements DurableStorage {
     }
 
     @Override
-    public boolean reclaimSpace() {
-        return engine.reclaimSpace();
-    }
-
-    @Override
     public void close() {
         engine.close();
     }

@@ -7,7 +7,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.NavigableMap;
 import java.util.Optional;
 
 /**
@@ -19,7 +18,7 @@ import java.util.Optional;
 final class ChangeList {
     private static final byte PUT = 1;
     private static final byte DELETE = 2;
-    private static final byte DISCARD_RANGE = 3;
+    private static final byte DELETE_RANGE = 3;
 
     private final ByteString.Output bytes = ByteString.newOutput();
     private final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -30,9 +29,9 @@ final class ChangeList {
         value.ifPresent(each -> write(() -> out.writeBytesNoTag(each)));
     }
 
-    /** Records that a range was deleted, and that its pending writes were therefore removed from the memtable. */
-    void discardRange(KeyRange range) {
-        add(DISCARD_RANGE, range.first());
+    /** Adds the deletion of a range. */
+    void deleteRange(KeyRange range) {
+        add(DELETE_RANGE, range.first());
         write(() -> out.writeByteArrayNoTag(range.endExclusive().bytes()));
     }
 
@@ -58,23 +57,17 @@ final class ChangeList {
      * Applies an encoded list to the memtable.
      *
      * @param encoded a list as returned by {@link #toBytes}
-     * @param memtable pending writes, in which an empty value is a delete
      * @throws IOException if {@code encoded} is not a valid list
      */
-    static void replay(byte[] encoded, NavigableMap<PhysicalKey, Optional<ByteString>> memtable) throws IOException {
+    static void replay(byte[] encoded, Memtable memtable) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(encoded);
         while (!in.isAtEnd()) {
             byte kind = in.readRawByte();
             PhysicalKey key = PhysicalKey.wrap(in.readByteArray());
             switch (kind) {
-                case PUT -> memtable.put(key, Optional.of(UnsafeByteOperations.unsafeWrap(in.readByteArray())));
-                case DELETE -> memtable.put(key, Optional.empty());
-                // Pending writes become deletes here, although they were simply removed when the range was deleted: if
-                // LevelDB has lost its last batch, it may contain older versions of these keys.
-                case DISCARD_RANGE ->
-                    new KeyRange(key, PhysicalKey.wrap(in.readByteArray()))
-                            .subMapOf(memtable)
-                            .replaceAll((each, value) -> Optional.empty());
+                case PUT -> memtable.set(key, Optional.of(UnsafeByteOperations.unsafeWrap(in.readByteArray())));
+                case DELETE -> memtable.set(key, Optional.empty());
+                case DELETE_RANGE -> memtable.deleteRange(new KeyRange(key, PhysicalKey.wrap(in.readByteArray())));
                 default -> throw new IOException("the write-ahead log contains a change of unknown kind " + kind);
             }
         }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class DataDirectory implements AutoCloseable {
     private static final String FORMAT_NAME = "multi-raft data directory";
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     private final Path path;
     private final FileChannel channel;

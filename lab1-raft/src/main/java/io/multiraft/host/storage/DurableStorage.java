@@ -33,14 +33,6 @@ public interface DurableStorage extends Storage, AutoCloseable {
     void commit();
 
     /**
-     * Reclaims disk space of deleted ranges and replaced keyspaces, in a step of bounded size. The step's own writes
-     * are relaxed.
-     *
-     * @return false if there was nothing to reclaim
-     */
-    boolean reclaimSpace();
-
-    /**
      * Closes the storage with all its cursors and views, which must not be used any more. Uncommitted writes are lost.
      * Does nothing if the storage is already closed.
      */

@@ -5,35 +5,32 @@ import com.google.protobuf.ByteString;
 import java.util.NavigableMap;
 
 /**
- * A range of keys in one keyspace.
+ * A range of keys; {@code first <= endExclusive}.
  *
  * @param first first key of the range
  * @param endExclusive end of the range
  */
 record KeyRange(PhysicalKey first, PhysicalKey endExclusive) {
+    static final KeyRange EMPTY = new KeyRange(PhysicalKey.startOf(0), PhysicalKey.startOf(0));
+    static final KeyRange ALL = new KeyRange(PhysicalKey.startOf(0), PhysicalKey.endOf(Integer.MAX_VALUE));
 
     /** The keys from {@code from} (inclusive) to {@code to} (exclusive; empty: to the end of the keyspace). */
     static KeyRange of(int keyspaceNumber, ByteString from, ByteString to) {
-        return new KeyRange(
+        KeyRange range = new KeyRange(
                 PhysicalKey.of(keyspaceNumber, from),
                 to.isEmpty() ? PhysicalKey.endOf(keyspaceNumber) : PhysicalKey.of(keyspaceNumber, to));
-    }
-
-    /** All keys of a keyspace. */
-    static KeyRange wholeKeyspace(int keyspaceNumber) {
-        return of(keyspaceNumber, ByteString.EMPTY, ByteString.EMPTY);
+        return range.isEmpty() ? EMPTY : range;
     }
 
     boolean isEmpty() {
         return first.compareTo(endExclusive) >= 0;
     }
 
-    /** The part of the range from {@code start} on. */
-    KeyRange startingAt(PhysicalKey start) {
-        return new KeyRange(start, endExclusive);
+    boolean contains(PhysicalKey key) {
+        return first.compareTo(key) <= 0 && key.compareTo(endExclusive) < 0;
     }
 
-    /** A view of those {@code records} whose keys are in this range. {@link #isEmpty} must be false. */
+    /** A view of those {@code records} whose keys are in this range. */
     <V> NavigableMap<PhysicalKey, V> subMapOf(NavigableMap<PhysicalKey, V> records) {
         return records.subMap(first, true, endExclusive, false);
     }

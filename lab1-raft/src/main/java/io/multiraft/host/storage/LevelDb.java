@@ -7,11 +7,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.fusesource.leveldbjni.JniDBFactory;
@@ -28,19 +31,21 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
 
 /**
  * Guards all access to one LevelDB. The native LevelDB crashes the whole process if a database, an iterator or a
- * snapshot is used after it was closed. So all calls go through this class, under one lock, and closing it also closes
- * all its iterators and snapshots.
+ * snapshot is used after it was closed. So all calls go through this class, and closing it waits for them and closes
+ * all its iterators and snapshots. Several threads may use the database at once, but not the same iterator or snapshot.
  */
 final class LevelDb implements AutoCloseable {
-    private static final int WRITE_BUFFER_BYTES = 16 << 20;
+    private static final int WRITE_BUFFER_BYTES = 4 << 20;
     private static final int CACHE_BYTES = 16 << 20;
 
     private final DB db;
-    private final Object lock = new Object();
-    private final Set<RecordIterator> openIterators = new HashSet<>();
-    private final Set<ReadSnapshot> openSnapshots = new HashSet<>();
-    private final RecordCache cache = new RecordCache();
-    private boolean closed;
+
+    /** Only {@link #close} takes the write lock, so reads do not wait for a write to the database. */
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    private final Set<RangeIterator> openIterators = ConcurrentHashMap.newKeySet();
+    private final Set<ReadSnapshot> openSnapshots = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
 
     private LevelDb(DB db) {
         this.db = db;
@@ -84,17 +89,19 @@ final class LevelDb implements AutoCloseable {
      * @throws IllegalStateException if it is closed
      */
     void requireOpen() {
-        withLock("", () -> true);
+        if (closed) {
+            throw new IllegalStateException("the storage is closed");
+        }
     }
 
     /** The current value of {@code key}. */
     Optional<ByteString> get(PhysicalKey key) {
-        return withLock("cannot read from LevelDB", () -> cache.get(key, () -> read(key, readOptions())));
+        return withLock("cannot read from LevelDB", () -> read(key, readOptions()));
     }
 
-    /** Iterates over the current records, starting at {@code from}. */
-    RecordIterator iterate(PhysicalKey from) {
-        return iterate(from, readOptions());
+    /** Iterates over the current records in {@code range}. */
+    RangeIterator iterate(KeyRange range) {
+        return iterate(range, readOptions());
     }
 
     /** Takes a snapshot of the current records. */
@@ -114,7 +121,7 @@ final class LevelDb implements AutoCloseable {
                 // Every write is synced, because LevelDB does not sync its old log when it starts a new one: after a
                 // power failure an unsynced write could be missing although a later, synced one is there.
                 db.write(batch, new WriteOptions().sync(true));
-                records.forEach(cache::updateIfCached);
+
                 return true;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -133,18 +140,18 @@ final class LevelDb implements AutoCloseable {
     /** Closes all iterators and snapshots, then the database; does nothing if it is already closed. */
     @Override
     public void close() {
-        synchronized (lock) {
-            if (closed) {
-                return;
-            }
-            List.copyOf(openIterators).forEach(RecordIterator::close);
-            List.copyOf(openSnapshots).forEach(ReadSnapshot::close);
-            closed = true;
-            try {
+        lock.writeLock().lock();
+        try {
+            if (!closed) {
+                closed = true;
+                openIterators.forEach(RangeIterator::close);
+                openSnapshots.forEach(ReadSnapshot::close);
                 db.close();
-            } catch (IOException e) {
-                throw new StorageException("cannot close LevelDB", e);
             }
+        } catch (IOException e) {
+            throw new StorageException("cannot close LevelDB", e);
+        } finally {
+            lock.writeLock().unlock();
         }
     }
 
@@ -156,51 +163,52 @@ final class LevelDb implements AutoCloseable {
         return Optional.ofNullable(db.get(key.bytes(), options)).map(UnsafeByteOperations::unsafeWrap);
     }
 
-    private RecordIterator iterate(PhysicalKey from, ReadOptions options) {
+    private RangeIterator iterate(KeyRange range, ReadOptions options) {
         return withLock("cannot read from LevelDB", () -> {
-            RecordIterator iterator = new RecordIterator(db.iterator(options));
+            RangeIterator iterator = new RangeIterator(db.iterator(options), range);
             openIterators.add(iterator);
-            iterator.iterator.seek(from.bytes());
+            iterator.seek(range.first());
             return iterator;
         });
     }
 
     private <R> R withLock(String problem, Supplier<R> action) {
-        synchronized (lock) {
-            if (closed) {
-                throw new IllegalStateException("the storage is closed");
-            }
-            try {
-                return action.get();
-            } catch (IllegalStateException e) {
-                throw e;
-            } catch (RuntimeException e) {
-                throw new StorageException(problem, e);
-            }
+        lock.readLock().lock();
+        try {
+            requireOpen();
+            return action.get();
+        } catch (IllegalStateException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new StorageException(problem, e);
+        } finally {
+            lock.readLock().unlock();
         }
     }
 
-    /** A record as stored in LevelDB. */
-    record PhysicalRecord(PhysicalKey key, ByteString value) {}
-
-    /** Iterates over records in key order. */
-    final class RecordIterator implements AutoCloseable {
+    /** Iterates over the records of a range as they were when the iterator was created. */
+    final class RangeIterator implements RecordIterator, AutoCloseable {
         private final DBIterator iterator;
-        private boolean released;
+        private final KeyRange range;
+        private boolean atEnd;
 
-        private RecordIterator(DBIterator iterator) {
+        private RangeIterator(DBIterator iterator, KeyRange range) {
             this.iterator = iterator;
+            this.range = range;
         }
 
-        /** Returns the next record and advances; empty if there are no more. */
-        Optional<PhysicalRecord> next() {
+        @Override
+        public Optional<PhysicalRecord> next() {
             return whileOpen(() -> {
-                if (!iterator.hasNext()) {
+                if (atEnd || !iterator.hasNext()) {
                     return Optional.empty();
                 }
                 Map.Entry<byte[], byte[]> record = iterator.next();
-                return Optional.of(new PhysicalRecord(
-                        PhysicalKey.wrap(record.getKey()), UnsafeByteOperations.unsafeWrap(record.getValue())));
+                PhysicalKey key = PhysicalKey.wrap(record.getKey());
+                atEnd = !range.contains(key);
+                return atEnd
+                        ? Optional.empty()
+                        : Optional.of(new PhysicalRecord(key, UnsafeByteOperations.unsafeWrap(record.getValue())));
             });
         }
 
@@ -213,17 +221,20 @@ final class LevelDb implements AutoCloseable {
             whileOpen(() -> true);
         }
 
-        /** Moves to the first record whose key is greater than or equal to {@code key}. */
-        void seek(PhysicalKey key) {
+        @Override
+        public void seek(PhysicalKey key) {
             whileOpen(() -> {
-                iterator.seek(key.bytes());
+                atEnd = !range.contains(key);
+                if (!atEnd) {
+                    iterator.seek(key.bytes());
+                }
                 return true;
             });
         }
 
         private <R> R whileOpen(Supplier<R> action) {
             return withLock("cannot read from LevelDB", () -> {
-                if (released) {
+                if (!openIterators.contains(this)) {
                     throw new IllegalStateException("the cursor is closed");
                 }
                 return action.get();
@@ -232,20 +243,14 @@ final class LevelDb implements AutoCloseable {
 
         @Override
         public void close() {
-            synchronized (lock) {
-                if (!released) {
-                    released = true;
-                    openIterators.remove(this);
-                    release(iterator);
-                }
-            }
+            release(this, openIterators, iterator);
         }
     }
 
     /** The records as they were when the snapshot was taken. */
     final class ReadSnapshot implements AutoCloseable {
         private final Snapshot snapshot;
-        private boolean released;
+        private final List<RangeIterator> iterators = new CopyOnWriteArrayList<>();
 
         private ReadSnapshot(Snapshot snapshot) {
             this.snapshot = snapshot;
@@ -256,9 +261,12 @@ final class LevelDb implements AutoCloseable {
             return withLock("cannot read from LevelDB", () -> read(key, snapshotReadOptions()));
         }
 
-        /** Iterates over the records of the snapshot, starting at {@code from}. */
-        RecordIterator iterate(PhysicalKey from) {
-            return LevelDb.this.iterate(from, snapshotReadOptions());
+        /** Iterates over the records of the snapshot in {@code range}. Closing the snapshot closes the iterator. */
+        RangeIterator iterate(KeyRange range) {
+            RangeIterator iterator = LevelDb.this.iterate(range, snapshotReadOptions());
+            iterators.retainAll(openIterators);
+            iterators.add(iterator);
+            return iterator;
         }
 
         /**
@@ -267,7 +275,7 @@ final class LevelDb implements AutoCloseable {
          * @throws IllegalStateException if it is closed
          */
         void requireOpen() {
-            if (released) {
+            if (!openSnapshots.contains(this)) {
                 throw new IllegalStateException("the view is closed");
             }
         }
@@ -279,21 +287,22 @@ final class LevelDb implements AutoCloseable {
 
         @Override
         public void close() {
-            synchronized (lock) {
-                if (!released) {
-                    released = true;
-                    openSnapshots.remove(this);
-                    release(snapshot);
-                }
-            }
+            iterators.forEach(RangeIterator::close);
+            release(this, openSnapshots, snapshot);
         }
     }
 
-    private static void release(Closeable resource) {
+    /** Closes the resource of {@code owner} if it is still open. */
+    private <T> void release(T owner, Set<T> open, Closeable resource) {
+        lock.readLock().lock();
         try {
-            resource.close();
+            if (open.remove(owner)) {
+                resource.close();
+            }
         } catch (IOException e) {
             throw new StorageException("cannot close an iterator or snapshot of LevelDB", e);
+        } finally {
+            lock.readLock().unlock();
         }
     }
 }

@@ -10,13 +10,12 @@ import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.impl.Iq80DBFactory;
@@ -25,16 +24,15 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  * The storage of a real node: LevelDB with a {@link WriteAheadLog} in front of it.
  *
  * <p><b>Commits.</b> Writes go into a memtable, which reads consult first. {@link #commit} makes them durable by
- * appending them to the write-ahead log. When a segment of the log is full, the memtable is written to LevelDB in one
- * synced batch, so values that were overwritten or deleted by then never get there. At the next start the memtable is
- * rebuilt from the segments whose commits may be missing in LevelDB. Replaying changes that LevelDB already contains
- * does no harm.
+ * appending them to the write-ahead log.
+ *
+ * <p><b>Flushes.</b> From time to time, the memtable becomes immutable, and a new one takes the writes. Another thread
+ * writes the immutable one to LevelDB ({@link MemtableFlush}), and removes the obsolete segments of the log. At the
+ * next start the memtable is rebuilt from the other segments. Replaying changes that LevelDB already contains does no
+ * harm.
  *
  * <p><b>Keyspaces.</b> Every keyspace has a number, and its keys in LevelDB start with that number
  * ({@link PhysicalKey}). Replacing a keyspace by another one therefore only changes numbers.
- *
- * <p><b>Deletes.</b> LevelDB can only delete single keys. Deleting a large range therefore only adds a
- * {@link RangeTombstone}: reads skip the range, and {@link #reclaimSpace} deletes its records step by step.
  *
  * <p><b>Sentinel records.</b> Two empty records follow each keyspace. Without them, an iterator at the end of a
  * keyspace would search for the next record among everything that was deleted in the following keyspaces, which can
@@ -44,65 +42,68 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  *
  * <ul>
  *   <li>{@code k} and the name of a keyspace: the number of that keyspace (four bytes)
- *   <li>{@code d} and the first key of a range tombstone: the exclusive end of its range
  *   <li>{@code c}: the number of the log segment with which recovery begins (eight bytes)
  * </ul>
  */
 public final class LevelDbStorage implements DurableStorage {
     private static final ByteString KEYSPACE_PREFIX = ByteString.copyFromUtf8("k");
-    private static final ByteString TOMBSTONE_PREFIX = ByteString.copyFromUtf8("d");
+    private static final ByteString KEYSPACE_PREFIX_END = ByteString.copyFromUtf8("l");
 
     /** Keyspaces have even numbers; the odd number after each belongs to its sentinel records. */
     private static final int KEYSPACE_NUMBER_STEP = 2;
 
-    private static final PhysicalKey FIRST_UNFLUSHED_SEGMENT_KEY =
-            PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, ByteString.copyFromUtf8("c"));
-
     /**
-     * Ranges with at most this many keys are deleted immediately, unless their values exceed {@link #RECLAIM_BYTES}.
+     * The sizes at which the storage flushes.
+     *
+     * @param segmentBytes size of a segment of the log
+     * @param flushBytes the memtable is flushed when it occupies this much memory, or this much of the log
      */
-    private static final int MAX_IMMEDIATE_DELETES = 64;
+    record Limits(int segmentBytes, long flushBytes) {
+        /** Enough for the changes between two compactions of Raft's log, with the default of 8 MiB of commands. */
+        static final Limits DEFAULT = new Limits(WriteAheadLog.SEGMENT_BYTES, 28 << 20);
 
-    /**
-     * A step of {@link #reclaimSpace} deletes up to this many keys more than were written since the last step, so that
-     * deleting keeps pace with writing.
-     */
-    private static final int RECLAIM_KEYS = 512;
-
-    private static final int RECLAIM_BYTES = 1 << 20;
+        /** Size of a batch for LevelDB. */
+        int batchBytes() {
+            return segmentBytes / 8;
+        }
+    }
 
     private final DataDirectory directory;
     private final LevelDb db;
     private final WriteAheadLog log;
+    private final Limits limits;
+    private final Executor flushExecutor;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
-    private final RangeTombstones tombstones = new RangeTombstones(new TombstoneRecords());
 
-    /** Writes that are not in LevelDB yet; an empty value is a delete. */
-    private final NavigableMap<PhysicalKey, Optional<ByteString>> memtable;
+    private Memtable memtable;
 
-    /** Number of the first log segment whose commits may be missing in LevelDB; recovery begins with it. */
-    private long firstUnflushedSegment;
+    /**
+     * The previous memtable. It stays after its flush, as a cache for records such as client sessions: LevelDB blocks
+     * all reads while it removes files, which can take 250 ms on a busy disk.
+     */
+    private Memtable immutableMemtable = new Memtable();
 
+    private CompletableFuture<Void> flush = CompletableFuture.completedFuture(null);
+    private long loggedBytesSinceFlush;
     private ChangeList uncommittedChanges = new ChangeList();
     private boolean hasDurableWrites;
     private int lastKeyspaceNumber;
-    private int keysPutSinceReclaim;
-    private long bytesPutSinceReclaim;
 
     private LevelDbStorage(
             DataDirectory directory,
             LevelDb db,
             WriteAheadLog log,
-            long firstUnflushedSegment,
-            NavigableMap<PhysicalKey, Optional<ByteString>> memtable) {
+            Memtable recovered,
+            Limits limits,
+            Executor flushExecutor) {
         this.directory = directory;
         this.db = db;
         this.log = log;
-        this.firstUnflushedSegment = firstUnflushedSegment;
-        this.memtable = memtable;
-        flush();
+        this.memtable = recovered;
+        this.limits = limits;
+        this.flushExecutor = flushExecutor;
         loadKeyspaceNumbers();
-        loadTombstones();
+        startFlush();
     }
 
     /**
@@ -117,16 +118,21 @@ public final class LevelDbStorage implements DurableStorage {
      */
     public static LevelDbStorage open(Path path, NodeIdentity identity, Consumer<String> warnings)
             throws DataDirectoryException {
-        return open(path, identity, warnings, LevelDb.chooseFactory(warnings), WriteAheadLog.SEGMENT_BYTES);
+        return open(path, identity, warnings, LevelDb.chooseFactory(warnings), Limits.DEFAULT, Background.THREADS);
     }
 
-    /** Opens a storage with a given implementation of LevelDB and a given size of the log's segments. */
+    /** Opens a storage with a given implementation of LevelDB and given limits. */
     static LevelDbStorage open(
-            Path path, NodeIdentity identity, Consumer<String> warnings, DBFactory factory, int segmentBytes)
+            Path path,
+            NodeIdentity identity,
+            Consumer<String> warnings,
+            DBFactory factory,
+            Limits limits,
+            Executor flushExecutor)
             throws DataDirectoryException {
         DataDirectory directory = DataDirectory.open(path, identity);
         try {
-            return open(directory, warnings, factory, segmentBytes);
+            return open(directory, warnings, factory, limits, flushExecutor);
         } catch (IOException | StorageException e) {
             directory.close();
             throw directory.unusable("cannot be opened: " + e.getMessage(), e);
@@ -137,17 +143,20 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private static LevelDbStorage open(
-            DataDirectory directory, Consumer<String> warnings, DBFactory factory, int segmentBytes)
+            DataDirectory directory,
+            Consumer<String> warnings,
+            DBFactory factory,
+            Limits limits,
+            Executor flushExecutor)
             throws IOException, DataDirectoryException {
         WriteAheadLogRecovery recovery = WriteAheadLogRecovery.read(directory, warnings);
         LevelDb db = openDatabase(directory, warnings, factory);
         try {
-            Optional<Long> firstUnflushedSegment =
-                    db.get(FIRST_UNFLUSHED_SEGMENT_KEY).map(number -> Keys.toLong(number, 0));
-            NavigableMap<PhysicalKey, Optional<ByteString>> memtable = recovery.replay(firstUnflushedSegment);
-            WriteAheadLog log = startLog(directory, recovery, segmentBytes);
+            Memtable memtable =
+                    recovery.replay(db.get(MemtableFlush.CHECKPOINT_KEY).map(number -> Keys.toLong(number, 0)));
+            WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes());
             try {
-                return new LevelDbStorage(directory, db, log, firstUnflushedSegment.orElse(1L), memtable);
+                return new LevelDbStorage(directory, db, log, memtable, limits, flushExecutor);
             } catch (RuntimeException e) {
                 log.close();
                 throw e;
@@ -181,40 +190,12 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private void loadKeyspaceNumbers() {
-        forEachEngineRecord(KEYSPACE_PREFIX, (name, number) -> {
-            keyspaceNumbers.put(
-                    name.toStringUtf8(), PhysicalKey.wrap(number.toByteArray()).keyspaceNumber());
-        });
-        keyspaceNumbers.values().forEach(number -> lastKeyspaceNumber = Math.max(lastKeyspaceNumber, number));
-    }
-
-    private void loadTombstones() {
-        forEachEngineRecord(TOMBSTONE_PREFIX, (from, to) -> {
-            PhysicalKey first = PhysicalKey.wrap(from.toByteArray());
-            tombstones.add(RangeTombstone.unreclaimed(new KeyRange(first, PhysicalKey.wrap(to.toByteArray()))));
-            lastKeyspaceNumber = Math.max(lastKeyspaceNumber, first.keyspaceNumber());
-        });
-    }
-
-    private interface Loader {
-        void load(ByteString keySuffix, ByteString value);
-    }
-
-    private void forEachEngineRecord(ByteString keyPrefix, Loader loader) {
-        try (LevelDb.RecordIterator iterator = db.iterate(PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, keyPrefix))) {
-            for (Optional<LevelDb.PhysicalRecord> record = iterator.next();
-                    record.isPresent();
-                    record = iterator.next()) {
-                PhysicalKey key = record.get().key();
-                if (key.keyspaceNumber() != PhysicalKey.ENGINE_KEYSPACE
-                        || !key.logicalKey().startsWith(keyPrefix)) {
-                    return;
-                }
-                loader.load(
-                        key.logicalKey().substring(keyPrefix.size()),
-                        record.get().value());
-            }
+        try (Cursor records = scan(KeyRange.of(PhysicalKey.ENGINE_KEYSPACE, KEYSPACE_PREFIX, KEYSPACE_PREFIX_END))) {
+            records.forEachRemaining(record -> keyspaceNumbers.put(
+                    record.key().substring(KEYSPACE_PREFIX.size()).toStringUtf8(),
+                    PhysicalKey.wrap(record.value().toByteArray()).keyspaceNumber()));
         }
+        keyspaceNumbers.values().forEach(number -> lastKeyspaceNumber = Math.max(lastKeyspaceNumber, number));
     }
 
     // ---- Writes ----------------------------------------------------------------------------------------------------
@@ -228,11 +209,7 @@ public final class LevelDbStorage implements DurableStorage {
 
     private void apply(WriteBatch.Operation operation) {
         if (operation instanceof WriteBatch.Put put) {
-            PhysicalKey key = PhysicalKey.of(getOrAssignNumber(put.keyspace()), put.key());
-            tombstones.exclude(key, this::isEmptyInLevelDb);
-            set(key, Optional.of(put.value()));
-            keysPutSinceReclaim++;
-            bytesPutSinceReclaim += put.value().size();
+            set(PhysicalKey.of(getOrAssignNumber(put.keyspace()), put.key()), Optional.of(put.value()));
         } else if (operation instanceof WriteBatch.Delete delete) {
             delete(delete.keyspace(), delete.key());
         } else if (operation instanceof WriteBatch.DeleteRange delete) {
@@ -266,30 +243,14 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private void set(PhysicalKey key, Optional<ByteString> value) {
-        memtable.put(key, value);
+        memtable.set(key, value);
         uncommittedChanges.set(key, value);
-    }
-
-    /**
-     * Removes a range's pending writes from the memtable, so that they never get to LevelDB. Deletes that a tombstone
-     * covers must stay: the tombstone may count these keys as reclaimed, and nothing else would delete them from
-     * LevelDB.
-     */
-    private void discardPending(KeyRange range) {
-        if (range.subMapOf(memtable)
-                .keySet()
-                .removeIf(key -> tombstones.covering(key).isEmpty())) {
-            uncommittedChanges.discardRange(range);
-        }
     }
 
     private void delete(String keyspace, ByteString key) {
         Integer number = keyspaceNumbers.get(keyspace);
         if (number != null) {
-            PhysicalKey physical = PhysicalKey.of(number, key);
-            if (tombstones.covering(physical).isEmpty()) {
-                set(physical, Optional.empty());
-            }
+            set(PhysicalKey.of(number, key), Optional.empty());
         }
     }
 
@@ -300,41 +261,24 @@ public final class LevelDbStorage implements DurableStorage {
         }
         if (from.isEmpty() && to.isEmpty()) {
             dropKeyspace(keyspace);
-            return;
-        }
-        KeyRange range = KeyRange.of(number, from, to);
-        // Start after an existing tombstone. Otherwise each compaction of a log would iterate over all records that
-        // earlier compactions deleted.
-        KeyRange uncovered = range.startingAt(tombstones
-                .covering(range.first())
-                .map(RangeTombstone::endExclusive)
-                .orElse(range.first()));
-        if (!uncovered.isEmpty()) {
-            discardPending(uncovered);
-            tombstones.add(
-                    deleteIfFew(uncovered)
-                            ? RangeTombstone.reclaimed(uncovered)
-                            : RangeTombstone.unreclaimed(uncovered));
+        } else {
+            deleteRange(KeyRange.of(number, from, to));
         }
     }
 
-    /** Deletes all keys of a range if there are only few ({@link #MAX_IMMEDIATE_DELETES}); otherwise returns false. */
-    private boolean deleteIfFew(KeyRange range) {
-        StoredKeys stored = findStoredKeys(range, MAX_IMMEDIATE_DELETES, RECLAIM_BYTES);
-        if (stored.complete()) {
-            stored.keys().forEach(key -> set(key, Optional.empty()));
+    private void deleteRange(KeyRange range) {
+        if (!range.isEmpty()) {
+            memtable.deleteRange(range);
+            uncommittedChanges.deleteRange(range);
         }
-        return stored.complete();
     }
 
-    /** Deletes all keys of a keyspace. If it is written again, it gets another number. */
+    /** Deletes a keyspace with its sentinel records. If it is written again, it gets another number. */
     private void dropKeyspace(String keyspace) {
         Integer number = keyspaceNumbers.remove(keyspace);
         if (number != null) {
             setNumber(keyspace, Optional.empty());
-            KeyRange all = KeyRange.wholeKeyspace(number);
-            discardPending(all);
-            tombstones.add(RangeTombstone.unreclaimed(all));
+            deleteRange(new KeyRange(PhysicalKey.startOf(number), PhysicalKey.startOf(number + KEYSPACE_NUMBER_STEP)));
         }
     }
 
@@ -357,28 +301,23 @@ public final class LevelDbStorage implements DurableStorage {
         if (number == null) {
             return Optional.empty();
         }
-        return LevelDbView.read(PhysicalKey.of(number, key), memtable, tombstones, db::get);
+        return memtable.get(PhysicalKey.of(number, key), physical -> immutableMemtable.get(physical, db::get));
     }
 
     @Override
     public Cursor scan(String keyspace, ByteString from, ByteString to) {
         Integer number = keyspaceNumbers.get(keyspace);
-        if (number == null) {
-            db.requireOpen();
-            return MergingCursor.EMPTY;
-        }
-        KeyRange range = KeyRange.of(number, from, to);
-        if (range.isEmpty()) {
-            return MergingCursor.EMPTY;
-        }
-        // The cursor must not see later writes: LevelDB's iterator is a snapshot, and the other data is copied.
-        return new MergingCursor(
-                db.iterate(range.first()), range, new TreeMap<>(range.subMapOf(memtable)), tombstones.copy());
+        return scan(number == null ? KeyRange.EMPTY : KeyRange.of(number, from, to));
+    }
+
+    private Cursor scan(KeyRange range) {
+        return new MergingCursor(memtable.copy(range), immutableMemtable, db.iterate(range), range);
     }
 
     @Override
     public StorageView view() {
-        return new LevelDbView(db.snapshot(), Map.copyOf(keyspaceNumbers), new TreeMap<>(memtable), tombstones.copy());
+        return new LevelDbView(
+                Map.copyOf(keyspaceNumbers), memtable.copy(KeyRange.ALL), immutableMemtable, db.snapshot());
     }
 
     // ---- Commits ---------------------------------------------------------------------------------------------------
@@ -391,114 +330,59 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public void commit() {
         db.requireOpen();
-        if (uncommittedChanges.size() > 0 && log.append(uncommittedChanges.toBytes())) {
-            flush();
+        // If LevelDB cannot keep up, writes must wait; otherwise they would use up the memory or the disk.
+        if (flush.isDone() || unflushedBytes() >= 2 * limits.flushBytes()) {
+            Background.await(flush);
         }
+        if (uncommittedChanges.size() > 0) {
+            log.append(uncommittedChanges.toBytes());
+        }
+        loggedBytesSinceFlush += uncommittedChanges.size();
         uncommittedChanges = new ChangeList();
         hasDurableWrites = false;
-    }
-
-    /**
-     * Writes the memtable to LevelDB. The log keeps the segments since the previous flush, in case LevelDB loses this
-     * batch.
-     */
-    private void flush() {
-        memtable.put(FIRST_UNFLUSHED_SEGMENT_KEY, Optional.of(Keys.ofLong(log.segmentNumber())));
-        db.write(memtable);
-        directory.syncDatabase(); // LevelDB may have created a new file
-        memtable.clear();
-        log.removeBefore(firstUnflushedSegment);
-        firstUnflushedSegment = log.segmentNumber();
-    }
-
-    @Override
-    public boolean reclaimSpace() {
-        Optional<RangeTombstone> tombstone = tombstones.firstUnreclaimed();
-        tombstone.ifPresent(this::reclaim);
-        keysPutSinceReclaim = 0;
-        bytesPutSinceReclaim = 0;
-        return tombstone.isPresent();
-    }
-
-    private void reclaim(RangeTombstone tombstone) {
-        StoredKeys stored = findStoredKeys(
-                tombstone.unreclaimedRange(), RECLAIM_KEYS + keysPutSinceReclaim, RECLAIM_BYTES + bytesPutSinceReclaim);
-        stored.keys().forEach(key -> set(key, Optional.empty()));
-        List<PhysicalKey> keys = stored.keys();
-        tombstones.markReclaimed(
-                tombstone,
-                stored.complete()
-                        ? tombstone.endExclusive()
-                        : keys.get(keys.size() - 1).successor());
-        if (stored.complete() && coversDroppedKeyspace(tombstone)) {
-            // The sentinel records are not needed any more.
-            sentinelsAfter(tombstone.first().keyspaceNumber()).forEach(sentinel -> set(sentinel, Optional.empty()));
+        if (flush.isDone() && isFlushDue()) {
+            log.startSegment();
+            startFlush();
         }
     }
 
-    /** Whether a tombstone covers the whole of a keyspace that does not exist any more. */
-    private boolean coversDroppedKeyspace(RangeTombstone tombstone) {
-        int number = tombstone.first().keyspaceNumber();
-        return tombstone.first().equals(PhysicalKey.startOf(number))
-                && tombstone.endExclusive().equals(PhysicalKey.endOf(number))
-                && !keyspaceNumbers.containsValue(number);
+    private long unflushedBytes() {
+        return Math.max(memtable.memoryBytes(), loggedBytesSinceFlush);
     }
-
-    /** The first keys that LevelDB contains in a range; {@code complete} if there are no others. */
-    private record StoredKeys(List<PhysicalKey> keys, boolean complete) {}
 
     /**
-     * Finds the first keys of a range: at most {@code maxKeys}, and no more once their values exceed {@code maxBytes}.
+     * The best time for a flush is right after a range was deleted. That is usually a compaction of Raft's log, whose
+     * entries are then never written to LevelDB.
      */
-    private StoredKeys findStoredKeys(KeyRange range, int maxKeys, long maxBytes) {
-        List<PhysicalKey> keys = new ArrayList<>();
-        long bytes = 0;
-        try (LevelDb.RecordIterator iterator = db.iterate(range.first())) {
-            while (true) {
-                Optional<LevelDb.PhysicalRecord> record = iterator.next();
-                if (record.isEmpty() || record.get().key().compareTo(range.endExclusive()) >= 0) {
-                    return new StoredKeys(keys, true);
-                }
-                if (keys.size() == maxKeys || bytes > maxBytes) {
-                    return new StoredKeys(keys, false);
-                }
-                keys.add(record.get().key());
-                bytes += record.get().value().size();
-            }
-        }
+    private boolean isFlushDue() {
+        return unflushedBytes() >= (memtable.hasDeletedRanges() ? limits.segmentBytes() : limits.flushBytes());
     }
 
-    private boolean isEmptyInLevelDb(KeyRange range) {
-        return findStoredKeys(range, 0, 0).complete();
+    /**
+     * Makes the memtable immutable, and writes it to LevelDB in the background. All of its changes must be in the log,
+     * before the current segment.
+     */
+    private void startFlush() {
+        Background.await(flush); // if the previous flush has failed, its memtable and its segments must stay
+        Memtable flushed = memtable;
+        long checkpoint = log.segmentNumber();
+        immutableMemtable = flushed;
+        memtable = new Memtable();
+        loggedBytesSinceFlush = 0;
+        flush = CompletableFuture.runAsync(
+                () -> {
+                    new MemtableFlush(db, directory, limits.batchBytes()).write(flushed, checkpoint);
+                    log.removeBefore(checkpoint);
+                },
+                flushExecutor);
     }
 
+    /** A flush that is still running ends after its current batch. The next start repeats it. */
     @Override
     public void close() {
         try (directory;
                 log) {
             db.close();
-        }
-    }
-
-    /** Keeps tombstones as records of the engine's own keyspace. */
-    private final class TombstoneRecords implements RangeTombstones.Store {
-        @Override
-        public void put(RangeTombstone tombstone) {
-            set(
-                    keyOf(tombstone),
-                    Optional.of(ByteString.copyFrom(tombstone.endExclusive().bytes())));
-        }
-
-        @Override
-        public void delete(RangeTombstone tombstone) {
-            set(keyOf(tombstone), Optional.empty());
-        }
-
-        private static PhysicalKey keyOf(RangeTombstone tombstone) {
-            return PhysicalKey.of(
-                    PhysicalKey.ENGINE_KEYSPACE,
-                    TOMBSTONE_PREFIX.concat(
-                            ByteString.copyFrom(tombstone.first().bytes())));
         }
     }
 }

@@ -22,11 +22,6 @@ public final class VolatileStorage extends MemoryStorage implements DurableStora
     }
 
     @Override
-    public boolean reclaimSpace() {
-        return false;
-    }
-
-    @Override
     public void close() {
         // nothing to release
     }

@@ -21,19 +21,26 @@ import java.util.stream.Stream;
 /**
  * Makes the writes of a node durable: each {@link DurableStorage#commit} appends one record to a preallocated file and
  * syncs it. This takes a fraction of the time of a synced write to LevelDB, which receives the changes of many commits
- * later, in one batch.
+ * later.
  *
  * <p>The log consists of segments, {@code log/0000000001.log} and so on. Each is created at its full size, in the
  * format of LevelDB's own logs ({@link LogFile}). The first record of a segment is its {@link Header}; every other
  * record is the {@link ChangeList} of one commit.
  *
- * <p>Used by the node's event loop; {@link #close} may be called from any thread.
+ * <p>Used by the node's event loop; {@link #removeBefore} and {@link #close} may be called from any thread.
  */
 final class WriteAheadLog implements AutoCloseable {
-    /** Default size of a segment. When a segment is full, its changes are written to LevelDB. */
-    static final int SEGMENT_BYTES = 1 << 20;
+    /** Default size of a segment. */
+    static final int SEGMENT_BYTES = 4 << 20;
 
-    private static final Pattern FILE_NAME = Pattern.compile("([0-9]{10})\\.log");
+    /** Ending of a segment's file name. */
+    static final String SEGMENT_SUFFIX = ".log";
+
+    /** Ending of the file that becomes the next segment. Its number tells recovery which segment must be the last. */
+    static final String NEXT_SUFFIX = ".next";
+
+    /** A file is filled in pieces of this size, because a commit may have to wait until a piece is on disk. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
     /**
      * Enough for the header of a new segment and for one more fragment header: {@link LogFile} may divide a record into
@@ -45,8 +52,13 @@ final class WriteAheadLog implements AutoCloseable {
     private final int segmentBytes;
     private Segment segment;
 
-    /** The removal of obsolete segments, in the background because it can take long on a busy disk. */
-    private CompletableFuture<Void> pendingRemoval = CompletableFuture.completedFuture(null);
+    /** Fills the next file with zeros in the background, because this takes as long as many commits. */
+    private CompletableFuture<Void> preallocation;
+
+    /** Held while segments are removed, so that none is removed after the log was closed. */
+    private final Object removalLock = new Object();
+
+    private volatile boolean closed;
 
     /**
      * The first record of a segment.
@@ -96,12 +108,17 @@ final class WriteAheadLog implements AutoCloseable {
     WriteAheadLog(Path folder, int segmentBytes, long number, int previousSegmentEnd) throws IOException {
         this.folder = folder;
         this.segmentBytes = segmentBytes;
+        preallocate(number, segmentBytes);
         this.segment = createSegment(new Header(number, segmentBytes, previousSegmentEnd));
     }
 
     /** File name of a segment. */
     static String fileName(long number) {
-        return String.format(Locale.ROOT, "%010d.log", number);
+        return String.format(Locale.ROOT, "%010d", number) + SEGMENT_SUFFIX;
+    }
+
+    private Path nextFile(long number) {
+        return folder.resolve(fileName(number).replace(SEGMENT_SUFFIX, NEXT_SUFFIX));
     }
 
     /** Number of the current segment. */
@@ -113,49 +130,79 @@ final class WriteAheadLog implements AutoCloseable {
      * Appends a record and syncs it to disk.
      *
      * @param record an encoded {@link ChangeList}
-     * @return whether a new segment was started, because the record did not fit into the current one
      */
-    synchronized boolean append(byte[] record) {
-        if (!segment.file().isOpen()) {
-            throw new IllegalStateException("the storage is closed");
-        }
+    synchronized void append(byte[] record) {
+        requireOpen();
         try {
             ByteBuffer bytes = LogFile.encode(record, segment.end());
-            boolean full = segment.end() + bytes.remaining() > segment.header().size();
-            if (full) {
+            if (segment.end() + bytes.remaining() > segment.header().size()) {
                 startNextSegment(bytes.remaining() + SEGMENT_OVERHEAD_BYTES);
                 bytes = LogFile.encode(record, segment.end());
             }
             write(segment.file(), bytes, segment.end());
             segment.file().force(false);
             segment = new Segment(segment.file(), segment.header(), segment.end() + bytes.limit());
-            return full;
+
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
+    /** Appends further records to a new segment. */
+    synchronized void startSegment() {
+        requireOpen();
+        try {
+            startNextSegment(0);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("the storage is closed");
+        }
+    }
+
     private void startNextSegment(int minBytes) throws IOException {
+        Background.await(preallocation);
+        if (minBytes > segmentBytes) {
+            preallocate(segmentNumber() + 1, minBytes);
+        }
         Segment next = createSegment(new Header(segmentNumber() + 1, Math.max(segmentBytes, minBytes), segment.end()));
         segment.file().close();
         segment = next;
     }
 
-    /**
-     * Creates a segment under a temporary name and renames it, so that a file with a segment's name is always complete.
-     */
-    private Segment createSegment(Header header) throws IOException {
-        ByteBuffer content = ByteBuffer.allocate(header.size());
-        ByteBuffer encodedHeader = LogFile.encode(header.toBytes(), 0);
-        Path temporary = folder.resolve("next");
+    /** Creates the next file with {@code size} zeros. */
+    private void preallocate(long number, int size) {
         try (FileChannel file = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            write(file, content.put(encodedHeader).rewind(), 0);
-            file.force(true);
+                nextFile(number),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE)) {
+            for (int position = 0; position < size; position += ZEROS.capacity()) {
+                write(file, ZEROS.slice(0, Math.min(ZEROS.capacity(), size - position)), position);
+                file.force(false);
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Turns the next file into a segment. It is renamed last, so that a file with a segment's name is complete. */
+    private Segment createSegment(Header header) throws IOException {
+        ByteBuffer encodedHeader = LogFile.encode(header.toBytes(), 0);
+        Path temporary = nextFile(header.number());
+        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+            write(file, encodedHeader, 0);
+            file.force(false);
         }
         Path path = folder.resolve(fileName(header.number()));
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
         DataDirectory.sync(folder);
+        preallocation =
+                CompletableFuture.runAsync(() -> preallocate(header.number() + 1, segmentBytes), Background.THREADS);
         return new Segment(FileChannel.open(path, StandardOpenOption.WRITE), header, encodedHeader.limit());
     }
 
@@ -166,20 +213,20 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /**
-     * Removes the segments before number {@code first} in the background. A segment that cannot be removed is harmless;
-     * the next call tries again.
-     */
-    synchronized void removeBefore(long first) {
-        if (segment.file().isOpen()) {
-            pendingRemoval = pendingRemoval.thenRunAsync(() -> remove(first));
+    /** Removes the segments before number {@code first}. A segment that cannot be removed is harmless. */
+    void removeBefore(long first) {
+        synchronized (removalLock) {
+            if (!closed) {
+                remove(first);
+            }
         }
     }
 
     private void remove(long first) {
         try (Stream<Path> files = Files.list(folder)) {
-            files.filter(file ->
-                            segmentNumber(file).filter(each -> each < first).isPresent())
+            files.filter(file -> numberOf(file, SEGMENT_SUFFIX)
+                            .filter(each -> each < first)
+                            .isPresent())
                     .sorted()
                     .forEach(file -> file.toFile().delete());
         } catch (IOException | UncheckedIOException e) {
@@ -187,21 +234,25 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Number of the segment with this file name; empty if the file is not a segment. */
-    static Optional<Long> segmentNumber(Path file) {
-        Matcher name = FILE_NAME.matcher(file.getFileName().toString());
+    /** The number in a file name; empty unless the name consists of a number and {@code suffix}. */
+    static Optional<Long> numberOf(Path file, String suffix) {
+        Matcher name = Pattern.compile("([0-9]{10})" + Pattern.quote(suffix))
+                .matcher(file.getFileName().toString());
         return name.matches() ? Optional.of(Long.parseLong(name.group(1))) : Optional.empty();
     }
 
     /** Closes the log; does nothing if it is already closed. */
     @Override
     public synchronized void close() {
+        synchronized (removalLock) {
+            closed = true;
+        }
         try {
             segment.file().close();
         } catch (IOException e) {
             throw failure(e);
         } finally {
-            pendingRemoval.join();
+            preallocation.exceptionally(error -> null).join(); // the next file is not needed any more
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +23,9 @@ import java.util.stream.Stream;
 final class WriteAheadLogRecovery {
     private final DataDirectory directory;
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+
+    /** Number of the file that was prepared as the next segment, or 0 if there is none. */
+    private long nextSegmentNumber;
 
     private record Segment(Path path, WriteAheadLog.Header header, LogFile.Content content) {
         boolean hasTornRecord() {
@@ -57,7 +59,8 @@ final class WriteAheadLogRecovery {
             paths = files.sorted().toList();
         }
         for (Path path : paths) {
-            Optional<Long> number = WriteAheadLog.segmentNumber(path);
+            WriteAheadLog.numberOf(path, WriteAheadLog.NEXT_SUFFIX).ifPresent(next -> nextSegmentNumber = next);
+            Optional<Long> number = WriteAheadLog.numberOf(path, WriteAheadLog.SEGMENT_SUFFIX);
             if (number.isPresent()) {
                 segments.put(number.get(), read(path, number.get()));
             }
@@ -127,13 +130,11 @@ final class WriteAheadLogRecovery {
      * Replays all commits that may be missing in LevelDB.
      *
      * @param firstUnflushedSegment the first segment with such commits; empty if the database is new
-     * @return the memtable, in which an empty value is a delete
      * @throws DataDirectoryException if one of the segments is missing
      */
-    NavigableMap<PhysicalKey, Optional<ByteString>> replay(Optional<Long> firstUnflushedSegment)
-            throws IOException, DataDirectoryException {
-        NavigableMap<PhysicalKey, Optional<ByteString>> memtable = new TreeMap<>();
-        long last = Math.max(lastSegmentNumber(), firstUnflushedSegment.orElse(0L));
+    Memtable replay(Optional<Long> firstUnflushedSegment) throws IOException, DataDirectoryException {
+        Memtable memtable = new Memtable();
+        long last = Math.max(Math.max(lastSegmentNumber(), nextSegmentNumber - 1), firstUnflushedSegment.orElse(0L));
         for (long number = firstUnflushedSegment.orElse(1L); number <= last; number++) {
             Segment segment = segments.get(number);
             if (segment == null) {

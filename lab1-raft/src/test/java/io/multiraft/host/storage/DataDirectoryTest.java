@@ -74,8 +74,8 @@ class DataDirectoryTest {
     void aNewerFormatIsRefused() throws Exception {
         open().close();
         Path formatFile = folder.resolve("FORMAT");
-        Files.writeString(formatFile, Files.readString(formatFile).replace("version 4", "version 5"));
-        assertRefused("has format 5, but this program supports only format 4");
+        Files.writeString(formatFile, Files.readString(formatFile).replace("version 5", "version 6"));
+        assertRefused("has format 6, but this program supports only format 5");
     }
 
     @Test
@@ -98,7 +98,7 @@ class DataDirectoryTest {
     @Test
     void aDirectoryWhoseCreationWasInterruptedIsUsable() throws Exception {
         Files.createDirectories(folder.resolve("db"));
-        Files.writeString(folder.resolve("FORMAT"), "multi-raft data directory\nversion 4\nnode kv 1\n");
+        Files.writeString(folder.resolve("FORMAT"), "multi-raft data directory\nversion 5\nnode kv 1\n");
         open().close();
     }
 
@@ -189,8 +189,12 @@ class DataDirectoryTest {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         List<Path> segments = segments();
         assertThat(segments).hasSize(2);
-        Path last = segments.get(1);
+        Path first = segments.get(0);
         Path aside = parent.resolve("aside");
+        Files.move(first, aside);
+        assertThatThrownBy(this::open).hasMessageEndingWith("is corrupt: log/" + first.getFileName() + " is missing");
+        Files.move(aside, first);
+        Path last = segments.get(1);
         Files.move(last, aside);
         assertThatThrownBy(this::open).hasMessageEndingWith("is corrupt: log/" + last.getFileName() + " is missing");
         Files.move(aside, last);
@@ -215,7 +219,7 @@ class DataDirectoryTest {
         Files.delete(folder.resolve("log/0000000002.log"));
         assertRecordCount(MANY_RECORDS);
         open().close();
-        assertThat(segments()).hasSize(2);
+        assertThat(segments()).hasSize(1);
     }
 
     @Test
@@ -233,7 +237,7 @@ class DataDirectoryTest {
     @Test
     void aSegmentWhoseCreationWasInterruptedIsIgnored() throws Exception {
         createCrashedDirectory(RECORDS, WriteAheadLog.SEGMENT_BYTES);
-        Files.write(folder.resolve("log/next"), new byte[1_000]);
+        Files.write(folder.resolve("log/0000000002.next"), new byte[1_000]);
         assertRecordCount(RECORDS);
         assertThat(warnings).isEmpty();
     }
@@ -291,7 +295,17 @@ class DataDirectoryTest {
     // ---- Helpers ---------------------------------------------------------------------------------------------------
 
     private LevelDbStorage open() throws DataDirectoryException {
-        return LevelDbStorage.open(folder, SELF, warnings::add);
+        return open(folder, WriteAheadLog.SEGMENT_BYTES);
+    }
+
+    private LevelDbStorage open(Path path, int segmentBytes) throws DataDirectoryException {
+        return LevelDbStorage.open(
+                path,
+                SELF,
+                warnings::add,
+                LevelDb.chooseFactory(warnings::add),
+                new LevelDbStorage.Limits(segmentBytes, 3L * segmentBytes),
+                Runnable::run);
     }
 
     private static void fillAndClose(LevelDbStorage storage, int records) {
@@ -306,15 +320,16 @@ class DataDirectoryTest {
     /** Creates a directory as a crash leaves it, by copying one that is in use; its records are still in the logs. */
     private void createCrashedDirectory(int records, int segmentBytes) throws Exception {
         Path used = parent.resolve("used");
-        LevelDbStorage storage =
-                LevelDbStorage.open(used, SELF, warnings::add, LevelDb.chooseFactory(warnings::add), segmentBytes);
+        LevelDbStorage storage = open(used, segmentBytes);
         for (long i = 0; i < records; i++) {
             ByteString value = ByteString.copyFromUtf8("value of a record ".repeat(4) + i);
             storage.write(Durability.DURABLE, WriteBatch.put("data", Keys.ofLong(i), value));
             storage.commit();
         }
-        copy(used, folder);
-        storage.close();
+        copy(used.resolve("db"), folder.resolve("db"));
+        storage.close(); // only waits until the next file of the log is prepared
+        copy(used.resolve("log"), folder.resolve("log"));
+        Files.copy(used.resolve("FORMAT"), folder.resolve("FORMAT"));
     }
 
     private static void copy(Path from, Path to) throws IOException {
@@ -353,12 +368,12 @@ class DataDirectoryTest {
         assertThat(contentHashes()).isEqualTo(before);
     }
 
-    /** Hashes of all files except the lock, which contains the id of the last process. */
+    /** Hashes of all files with data. The lock and the preallocated file of the log change while a directory is in use. */
     private Map<Path, String> contentHashes() throws IOException {
         Map<Path, String> content = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
             files.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().equals("LOCK"))
+                    .filter(file -> !file.getFileName().toString().matches("LOCK|\\d+\\.next"))
                     .forEach(file -> {
                         try {
                             content.put(file, Arrays.hashCode(Files.readAllBytes(file)) + "");
@@ -380,7 +395,9 @@ class DataDirectoryTest {
 
     private List<Path> segments() throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("log"))) {
-            return files.sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList();
         }
     }
 

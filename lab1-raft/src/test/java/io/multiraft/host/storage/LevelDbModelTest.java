@@ -14,13 +14,18 @@ import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -36,14 +41,14 @@ class LevelDbModelTest {
     private static final List<String> KEYSPACES = List.of("x", "y", "z");
 
     /** So small that a few commits cause a flush to LevelDB. */
-    private static final int SEGMENT_BYTES = 6_000;
+    private static final LevelDbStorage.Limits LIMITS = new LevelDbStorage.Limits(6_000, 1 << 20);
 
     /** A random operation. */
     private interface Step {
         void applyTo(EnginePair engines) throws Exception;
     }
 
-    @Property(tries = 60, seed = "20261125")
+    @Property(tries = 100, seed = "20261125")
     void itBehavesLikeTheInMemoryEngine(@ForAll("steps") List<Step> steps) throws Exception {
         Path folder = Files.createTempDirectory("leveldb");
         try (EnginePair engines = new EnginePair(folder)) {
@@ -61,6 +66,7 @@ class LevelDbModelTest {
         private static final NodeIdentity SELF = new NodeIdentity("test", "1");
 
         private final Path folder;
+        private final Queue<Runnable> pendingFlushes = new ArrayDeque<>();
         private LevelDbStorage tested;
         private boolean isNative = true;
         private MemoryStorage model = new MemoryStorage(MemoryStorage.Image.EMPTY);
@@ -79,7 +85,38 @@ class LevelDbModelTest {
                     SELF,
                     warning -> {},
                     isNative ? JniDBFactory.factory : Iq80DBFactory.factory,
-                    SEGMENT_BYTES);
+                    LIMITS,
+                    pendingFlushes::add);
+        }
+
+        void finishFlush() {
+            while (!pendingFlushes.isEmpty()) {
+                pendingFlushes.remove().run();
+            }
+        }
+
+        /** Restarts as if the process had crashed when the last {@code batches} of a flush were not written yet. */
+        void restartDuringFlush(int batches) throws IOException, DataDirectoryException {
+            Map<Path, byte[]> segments = new HashMap<>();
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("log"), "*.log")) {
+                for (Path file : files) {
+                    segments.put(file, Files.readAllBytes(file));
+                }
+            }
+            int earlierBatches = batchCount();
+            finishFlush();
+            crash();
+            for (int i = 0; i < batches && batchCount() > earlierBatches; i++) {
+                loseLastBatch(folder);
+            }
+            for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {
+                Files.write(segment.getKey(), segment.getValue());
+            }
+            open();
+        }
+
+        private int batchCount() throws IOException {
+            return LogFile.read(newestLog(folder)).records().size();
         }
 
         void write(WriteBatch batch) {
@@ -99,7 +136,7 @@ class LevelDbModelTest {
             open();
         }
 
-        /** Restarts after LevelDB has lost its last batch; the write-ahead log still contains those changes. */
+        /** Restarts after LevelDB has lost its last batch. */
         void restartWithoutLastBatch() throws IOException, DataDirectoryException {
             crash();
             loseLastBatch(folder);
@@ -107,6 +144,7 @@ class LevelDbModelTest {
         }
 
         private void crash() {
+            pendingFlushes.clear();
             testedView = Optional.empty();
             modelView = Optional.empty();
             tested.close();
@@ -145,14 +183,18 @@ class LevelDbModelTest {
 
     /** Removes the last batch from LevelDB's newest log. */
     static void loseLastBatch(Path folder) throws IOException {
+        Path log = newestLog(folder);
+        byte[] content = Files.readAllBytes(log);
+        int end = LogFile.read(content).lastRecordEnd();
+        byte[] torn = Arrays.copyOf(content, Math.max(0, end - 1));
+        Files.write(log, Arrays.copyOf(content, LogFile.read(torn).lastRecordEnd()));
+    }
+
+    private static Path newestLog(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("db"))) {
-            Path log = files.filter(file -> file.toString().endsWith(".log"))
+            return files.filter(file -> file.toString().endsWith(".log"))
                     .max(Comparator.comparing(Path::toString))
                     .orElseThrow();
-            byte[] content = Files.readAllBytes(log);
-            int end = LogFile.read(content).lastRecordEnd();
-            byte[] torn = Arrays.copyOf(content, Math.max(0, end - 1));
-            Files.write(log, Arrays.copyOf(content, LogFile.read(torn).lastRecordEnd()));
         }
     }
 
@@ -168,13 +210,26 @@ class LevelDbModelTest {
     Arbitrary<List<Step>> steps() {
         Arbitrary<Step> write = batch().map(batch -> engines -> engines.write(batch));
         Arbitrary<Step> commit = Arbitraries.just(EnginePair::commit);
-        Arbitrary<Step> reclaim = Arbitraries.just(engines -> engines.tested.reclaimSpace());
+        Arbitrary<Step> flush = Arbitraries.just(EnginePair::finishFlush);
+        Arbitrary<Step> partialFlush =
+                Arbitraries.integers().between(2, 30).map(batches -> engines -> engines.restartDuringFlush(batches));
         Arbitrary<Step> restart = Arbitraries.just(EnginePair::restart);
         Arbitrary<Step> view = Arbitraries.just(EnginePair::takeView);
         Arbitrary<Step> loss = Arbitraries.just(EnginePair::restartWithoutLastBatch);
-        return Arbitraries.oneOf(write, write, write, write, commit, commit, commit, reclaim, view, restart, loss)
+        return Arbitraries.oneOf(
+                        write,
+                        write,
+                        write,
+                        write,
+                        commit,
+                        commit,
+                        flush,
+                        flush,
+                        view,
+                        Arbitraries.oneOf(restart, loss, partialFlush))
                 .list()
-                .ofMaxSize(40);
+                .ofMinSize(20)
+                .ofMaxSize(60);
     }
 
     private static Arbitrary<WriteBatch> batch() {
@@ -204,7 +259,7 @@ class LevelDbModelTest {
                         net.jqwik.api.Tuple.of(1, replace))
                 .list()
                 .ofMaxSize(6);
-        // So many records that deleting their range creates a range tombstone instead of single deletes.
+        // So many records that a flush needs several batches.
         Arbitrary<List<WriteBatch.Operation>> consecutivePuts = Combinators.combine(keyspace, key)
                 .as((name, from) -> Stream.iterate(from, each -> each + 1)
                         .limit(90)

@@ -11,10 +11,16 @@ import io.multiraft.storage.Keys;
 import io.multiraft.storage.StorageReader;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,68 +77,72 @@ class LevelDbStorageTest {
     }
 
     @Test
-    void aLargeDeletedRangeIsReclaimedInSmallSteps() throws Exception {
+    void aDeletedRangeIsRemovedFromLevelDbByTheNextFlush() throws Exception {
         int entries = 20_000;
         try (LevelDbStorage storage = open()) {
+            storage.write(Durability.DURABLE, WriteBatch.put("raft", A, A));
             fill(storage, 0, entries);
             storage.commit();
         }
         try (LevelDbStorage storage = open()) { // opening flushes all records to LevelDB
-            storage.write(Durability.DURABLE, deleteEntries(0, entries - 1));
-            assertThat(storage.uncommitted().bytes())
-                    .as("no single records are deleted yet")
-                    .isLessThan(1_000);
-            assertThat(keys(storage, "raft")).containsExactly(Keys.ofLong(entries - 1));
+            storage.write(Durability.DURABLE, deleteEntries(0, entries));
+            assertThat(storage.uncommitted().bytes()).isLessThan(1_000);
+            assertThat(keys(storage, "raft")).containsExactly(A);
             storage.commit();
-            int steps = 0;
-            while (storage.reclaimSpace()) {
-                assertThat(storage.uncommitted().bytes()).isLessThan(64 << 10);
+        }
+        assertThat(keysInLevelDb()).containsExactly("2/a", "3/", "3/\0");
+    }
+
+    @Test
+    void compactedEntriesAreNeverWrittenToLevelDbAndTheLogStaysSmall() throws Exception {
+        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 1 << 20), Runnable::run)) {
+            for (long end = 1_000; end <= 20_000; end += 1_000) {
+                fill(storage, end - 1_000, end);
                 storage.commit();
-                steps++;
+                storage.write(Durability.DURABLE, deleteEntries(0, end - 1));
+                storage.commit();
             }
-            assertThat(steps).isGreaterThan(10);
-            assertThat(keys(storage, "raft")).containsExactly(Keys.ofLong(entries - 1));
+            assertThat(keys(storage, "raft")).hasSize(1);
+        }
+        assertThat(bytesIn("db")).isLessThan(20_000);
+        assertThat(bytesIn("log")).isEqualTo(20_000);
+    }
+
+    private long bytesIn(String name) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("deep/down").resolve(name))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }
 
     @Test
-    void reclaimingKeepsPaceWithWriting() throws Exception {
-        long kept = 50_000;
-        long batch = 2_000;
-        try (LevelDbStorage storage = open()) {
-            for (long end = batch; end <= 4 * kept; end += batch) {
-                fill(storage, end - batch, end);
-                if (end > kept) {
-                    storage.write(Durability.DURABLE, deleteEntries(0, end - kept));
-                }
-                storage.commit();
-                storage.reclaimSpace();
+    void commitsWaitForAFlushOnlyIfTheMemtableIsTooLarge() throws Exception {
+        Queue<Runnable> flushes = new ConcurrentLinkedQueue<>();
+        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(100_000, 100_000), flushes::add)) {
+            fill(storage, 0, 1_000);
+            storage.commit();
+            fill(storage, 1_000, 2_000);
+            Thread commit = new Thread(storage::commit);
+            commit.start();
+            while (commit.isAlive() && commit.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
             }
-            int remainingSteps = 0;
-            while (storage.reclaimSpace()) {
-                storage.commit();
-                remainingSteps++;
-            }
-            assertThat(remainingSteps).isLessThan(10);
-            assertThat(keys(storage, "raft")).hasSize((int) kept);
+            assertThat(commit.isAlive()).isTrue();
+            flushes.remove().run();
+            commit.join();
+            assertThat(flushes).hasSize(1);
+            assertThat(keys(storage, "raft")).hasSize(2_000);
         }
     }
 
     @Test
-    void entriesDeletedBeforeAFlushAreNeverWrittenToLevelDb() throws Exception {
-        try (LevelDbStorage storage = open()) {
-            for (long entry = 0; entry < 20_000; entry++) {
-                fill(storage, entry, entry + 1);
-                if (entry % 1_000 == 0) {
-                    storage.write(Durability.DURABLE, deleteEntries(0, entry));
-                }
-                if (entry % 100 == 0) {
-                    storage.commit();
-                }
-            }
-            assertThat(storage.reclaimSpace()).as("something to reclaim").isFalse();
-            assertThat(keys(storage, "raft")).hasSize(1_000);
+    void aFailedFlushFailsTheNextCommitAndLosesNothing() throws Exception {
+        Path database = folder.resolve("deep/down/db");
+        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 10_000), Runnable::run)) {
+            Files.move(database, folder.resolve("aside"));
+            fill(storage, 0, 1_000);
             storage.commit();
+            assertThatThrownBy(storage::commit).isInstanceOf(StorageException.class);
+            Files.move(folder.resolve("aside"), database);
         }
         try (LevelDbStorage storage = open()) {
             assertThat(keys(storage, "raft")).hasSize(1_000);
@@ -156,7 +166,6 @@ class LevelDbStorageTest {
         }
     }
 
-    /** After the loss, LevelDB contains entry 1 again. Replaying the second delete must not discard the first one. */
     @Test
     void deletedRecordsStayDeletedAfterLevelDbLosesABatch() throws Exception {
         try (LevelDbStorage storage = open()) {
@@ -179,7 +188,7 @@ class LevelDbStorageTest {
     }
 
     @Test
-    void aKeyspaceClearedWhileItIsReclaimedLeavesNoRecordsToTheNextOne() throws Exception {
+    void aClearedKeyspaceLeavesNoRecordsToTheNextOne() throws Exception {
         try (LevelDbStorage storage = open()) {
             storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
             fill(storage, 0, 10);
@@ -189,9 +198,7 @@ class LevelDbStorageTest {
             WriteBatch.Builder batch = WriteBatch.builder();
             batch.deleteRange("raft", ByteString.EMPTY, Keys.ofLong(5));
             storage.write(Durability.DURABLE, batch.clear("raft").build());
-            while (storage.reclaimSpace()) {
-                storage.commit();
-            }
+
             storage.commit();
         }
         try (LevelDbStorage storage = open()) {
@@ -214,9 +221,7 @@ class LevelDbStorageTest {
             storage.write(
                     Durability.DURABLE,
                     batch.clear("third").replace("first", "second").build());
-            while (storage.reclaimSpace()) {
-                storage.commit();
-            }
+
             storage.commit();
             assertThat(keys(storage, "first")).containsExactly(A);
         }
@@ -229,8 +234,9 @@ class LevelDbStorageTest {
         List<String> records = new ArrayList<>();
         Path database = folder.resolve("deep/down/db");
         try (LevelDb db = LevelDb.open(LevelDb.chooseFactory(warning -> {}), database, false);
-                LevelDb.RecordIterator iterator = db.iterate(PhysicalKey.startOf(1))) {
-            for (Optional<LevelDb.PhysicalRecord> record = iterator.next();
+                LevelDb.RangeIterator iterator =
+                        db.iterate(new KeyRange(PhysicalKey.startOf(1), KeyRange.ALL.endExclusive()))) {
+            for (Optional<RecordIterator.PhysicalRecord> record = iterator.next();
                     record.isPresent();
                     record = iterator.next()) {
                 PhysicalKey key = record.get().key();
@@ -241,20 +247,16 @@ class LevelDbStorageTest {
     }
 
     @Test
-    void deletedKeysCanBeWrittenAgainWhileTheRangeIsReclaimed() throws Exception {
+    void deletedKeysCanBeWrittenAgain() throws Exception {
         try (LevelDbStorage storage = open()) {
             fill(storage, 0, 1_000);
             storage.commit();
             storage.write(Durability.DURABLE, deleteEntries(100, 2_000));
             fill(storage, 100, 150);
             storage.commit();
-            storage.reclaimSpace();
         }
         try (LevelDbStorage storage = open()) {
             assertThat(keys(storage, "raft")).hasSize(150);
-            while (storage.reclaimSpace()) {
-                storage.commit();
-            }
         }
         try (LevelDbStorage storage = open()) {
             assertThat(keys(storage, "raft")).hasSize(150);
@@ -276,9 +278,7 @@ class LevelDbStorageTest {
             storage.commit();
         }
         try (LevelDbStorage storage = open()) {
-            while (storage.reclaimSpace()) {
-                storage.commit();
-            }
+
             assertThat(keys(storage, "raft")).containsExactly(A);
         }
     }
@@ -324,7 +324,17 @@ class LevelDbStorageTest {
     }
 
     private LevelDbStorage open() throws DataDirectoryException {
-        return LevelDbStorage.open(folder.resolve("deep/down"), SELF, warning -> {});
+        return open(LevelDbStorage.Limits.DEFAULT, Runnable::run);
+    }
+
+    private LevelDbStorage open(LevelDbStorage.Limits limits, Executor flushExecutor) throws DataDirectoryException {
+        return LevelDbStorage.open(
+                folder.resolve("deep/down"),
+                SELF,
+                warning -> {},
+                LevelDb.chooseFactory(warning -> {}),
+                limits,
+                flushExecutor);
     }
 
     private static void fill(LevelDbStorage storage, long from, long to) {

@@ -10,6 +10,12 @@ public final class PureJavaLevelDb {
 
     /** Like {@link LevelDbStorage#open}. */
     public static LevelDbStorage open(Path path, NodeIdentity identity) throws DataDirectoryException {
-        return LevelDbStorage.open(path, identity, warning -> {}, Iq80DBFactory.factory, WriteAheadLog.SEGMENT_BYTES);
+        return LevelDbStorage.open(
+                path,
+                identity,
+                warning -> {},
+                Iq80DBFactory.factory,
+                LevelDbStorage.Limits.DEFAULT,
+                Background.THREADS);
     }
 }

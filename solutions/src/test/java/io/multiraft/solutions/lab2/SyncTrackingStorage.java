@@ -82,11 +82,6 @@ final class SyncTrackingStorage implements DurableStorage {
     }
 
     @Override
-    public boolean reclaimSpace() {
-        return delegate.reclaimSpace();
-    }
-
-    @Override
     public void close() {
         delegate.close();
     }

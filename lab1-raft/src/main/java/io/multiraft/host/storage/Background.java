@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/** Runs the work of the storage for which the event loop should not wait. */
+final class Background {
+    static final Executor THREADS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setNameFormat("storage %d")
+            .setDaemon(true)
+            .build());
+
+    private Background() {}
+
+    /** Waits until {@code task} has ended, and throws its exception if it has failed. */
+    static void await(CompletableFuture<?> task) {
+        try {
+            task.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

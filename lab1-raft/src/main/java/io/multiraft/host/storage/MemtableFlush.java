@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.storage.Keys;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Writes a memtable to LevelDB, in batches of limited size. A flush need not be atomic: reads do not see the records
+ * that it changes, because the memtable takes precedence, and after a crash the memtable is rebuilt from the log.
+ */
+final class MemtableFlush {
+    /** Key of the checkpoint: the number of the log segment with which recovery begins. */
+    static final PhysicalKey CHECKPOINT_KEY = PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, Keys.ofText("c"));
+
+    private final LevelDb db;
+    private final DataDirectory directory;
+    private final int maxBatchBytes;
+    private final Map<PhysicalKey, Optional<ByteString>> batch = new LinkedHashMap<>();
+    private long batchBytes;
+
+    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes) {
+        this.db = db;
+        this.directory = directory;
+        this.maxBatchBytes = maxBatchBytes;
+    }
+
+    /** Writes {@code memtable}. Afterwards, the log segments before number {@code checkpoint} are obsolete. */
+    void write(Memtable memtable, long checkpoint) {
+        memtable.deletedRanges().forEach(this::deleteRange);
+        memtable.entries().forEach(this::add);
+        // A damaged last batch can look like an incomplete one, and is then dropped. This does no harm if that batch
+        // only repeats the checkpoint.
+        for (int copy = 0; copy < 2; copy++) {
+            batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
+            writeBatch();
+        }
+    }
+
+    /** LevelDB can only delete single keys. */
+    private void deleteRange(KeyRange range) {
+        try (LevelDb.RangeIterator stored = db.iterate(range)) {
+            Stream.generate(stored::next)
+                    .takeWhile(Optional::isPresent)
+                    .forEach(record -> add(record.orElseThrow().key(), Optional.empty()));
+        }
+    }
+
+    private void add(PhysicalKey key, Optional<ByteString> value) {
+        batch.put(key, value);
+        batchBytes += Memtable.sizeOf(key, value);
+        if (batchBytes >= maxBatchBytes) {
+            writeBatch();
+        }
+    }
+
+    private void writeBatch() {
+        db.write(batch);
+        directory.syncDatabase(); // LevelDB may have created a new file
+        batch.clear();
+        batchBytes = 0;
+    }
+}
