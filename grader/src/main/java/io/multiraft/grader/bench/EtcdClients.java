@@ -16,7 +16,6 @@ import io.grpc.stub.StreamObserver;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,7 +36,7 @@ record EtcdClients(ManagedChannel channel, Duration timeout) implements LoadClie
     private static final int HEADER_MEMBER_ID = 2;
 
     /** Starts etcd with its default settings in {@code cluster}, and connects to it. */
-    static LoadClients start(TemporaryCluster cluster, Duration timeout) throws IOException {
+    static LoadClients start(TemporaryCluster cluster, Duration timeout) {
         List<String> addresses = TemporaryCluster.freeAddresses();
         List<String> peers = TemporaryCluster.freeAddresses();
         String members = peers.stream().map(peer -> peer + "=http://" + peer).collect(Collectors.joining(","));

@@ -42,8 +42,7 @@ record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements 
     }
 
     /** Starts the servers of lab 2 in {@code cluster}, and then the clients. */
-    static LabClients start(TemporaryCluster cluster, LayerOptions layers, int count, Duration timeout)
-            throws IOException {
+    static LabClients start(TemporaryCluster cluster, LayerOptions layers, int count, Duration timeout) {
         String peers = String.join(",", TemporaryCluster.freeAddresses());
         ImplementationChoice choice = layers.runnableChoice(ProcessLayers.KV_SERVER, notice -> {});
         cluster.start((index, data) -> List.of(

@@ -7,16 +7,20 @@ import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.logging.LogManager;
+import java.util.stream.Stream;
 
 /**
  * Clients of SOFAJRaft or RheaKV. The code that uses these libraries is a Maven project of its own, in
@@ -38,17 +42,15 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
         String qualifiedName = "io.multiraft.bench." + className;
         List<String> addresses = TemporaryCluster.freeAddresses();
         String members = String.join(",", addresses);
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        cluster.start((index, data) -> List.of(
-                java,
-                "-XX:+UseG1GC",
-                "-Xmx1g",
-                "-cp",
-                jar.toString(),
-                qualifiedName,
-                addresses.get(index),
-                members,
-                data));
+        List<String> java = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // as for the servers of the labs
+        java.addAll(List.of("-cp", jar.toString(), qualifiedName));
+        cluster.start((index, data) -> Stream.concat(java.stream(), Stream.of(addresses.get(index), members, data))
+                .toList());
+        // The libraries print warnings about their configuration, which would be mixed with the report.
+        System.setProperty("sofa.middleware.log.internal.level", "ERROR");
+        LogManager.getLogManager().reset();
         ClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
         return new SofaClients(cluster.awaitLeader(() -> connect(loader, qualifiedName, members, timeout)));
     }

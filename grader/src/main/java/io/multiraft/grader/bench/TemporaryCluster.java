@@ -5,18 +5,15 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.options.LabHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -41,14 +38,10 @@ final class TemporaryCluster implements AutoCloseable {
     }
 
     /** An address with a free port for each server. */
-    static List<String> freeAddresses() throws IOException {
-        Set<String> addresses = new LinkedHashSet<>();
-        while (addresses.size() < SERVERS) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                addresses.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        }
-        return List.copyOf(addresses);
+    static List<String> freeAddresses() {
+        return LocalCluster.freePorts(SERVERS).stream()
+                .map(port -> "127.0.0.1:" + port)
+                .toList();
     }
 
     /** Starts the servers. {@code command} is given the index of a server, from 0, and its data directory. */
