@@ -14,17 +14,20 @@ import java.time.Duration;
  *     InstallSnapshot request. A single entry or record may be larger; it is sent alone. Implementations may or may
  *     not count protobuf tags
  * @param maxCommandBytes maximum size of a command; longer commands are rejected
+ * @param batchProposals whether a leader should send commands that arrive at the same time in one request. This is
+ *     only a hint for real servers, and implementations may ignore it
  */
 public record RaftOptions(
         Duration heartbeatInterval,
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,
         int maxPayloadBytes,
-        int maxCommandBytes) {
+        int maxCommandBytes,
+        boolean batchProposals) {
 
     /** Heartbeats every 50 ms, election timeouts from 200 to 400 ms, payloads up to 512 KiB, commands up to 768 KiB. */
     public static final RaftOptions DEFAULT = new RaftOptions(
-            Duration.ofMillis(50), Duration.ofMillis(200), Duration.ofMillis(400), 512 << 10, 768 << 10);
+            Duration.ofMillis(50), Duration.ofMillis(200), Duration.ofMillis(400), 512 << 10, 768 << 10, false);
 
     /** Maximum size of a complete message between nodes; checked by the grader. */
     public static final int MAX_MESSAGE_BYTES = 1 << 20;
@@ -41,11 +44,23 @@ public record RaftOptions(
     /** These options with another heartbeat interval, and with election timeouts of 4 to 8 intervals. */
     public RaftOptions withHeartbeatInterval(Duration interval) {
         return new RaftOptions(
-                interval, interval.multipliedBy(4), interval.multipliedBy(8), maxPayloadBytes, maxCommandBytes);
+                interval,
+                interval.multipliedBy(4),
+                interval.multipliedBy(8),
+                maxPayloadBytes,
+                maxCommandBytes,
+                batchProposals);
     }
 
     /** These options with another {@code maxPayloadBytes}; tests use a small one to get many messages. */
     public RaftOptions withMaxPayloadBytes(int bytes) {
-        return new RaftOptions(heartbeatInterval, electionTimeoutMin, electionTimeoutMax, bytes, maxCommandBytes);
+        return new RaftOptions(
+                heartbeatInterval, electionTimeoutMin, electionTimeoutMax, bytes, maxCommandBytes, batchProposals);
+    }
+
+    /** These options with {@code batchProposals}. */
+    public RaftOptions withBatchedProposals() {
+        return new RaftOptions(
+                heartbeatInterval, electionTimeoutMin, electionTimeoutMax, maxPayloadBytes, maxCommandBytes, true);
     }
 }

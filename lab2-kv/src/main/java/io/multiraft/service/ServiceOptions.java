@@ -17,6 +17,9 @@ public record ServiceOptions(RaftOptions raft, Duration requestTimeout, long com
     public static final ServiceOptions DEFAULT =
             new ServiceOptions(RaftOptions.DEFAULT, Duration.ofSeconds(2), 8 << 20);
 
+    /** The options of real servers: like {@link #DEFAULT}, but with {@link RaftOptions#batchProposals}. */
+    public static final ServiceOptions BATCHED = DEFAULT.withRaft(RaftOptions.DEFAULT.withBatchedProposals());
+
     public ServiceOptions {
         if (requestTimeout.isNegative() || requestTimeout.isZero()) {
             throw new IllegalArgumentException("requestTimeout must be positive, but is " + requestTimeout);

@@ -200,7 +200,7 @@ public final class LocalCluster {
     public void open(Implementations code, ForegroundServers foreground) {
         for (int id = 1; id <= configServers.size(); id++) {
             foreground.open(
-                    ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.DEFAULT, buckets),
+                    ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.BATCHED, buckets),
                     folder.resolve("config-" + id));
         }
         groups.forEach((gid, servers) -> {
@@ -218,11 +218,17 @@ public final class LocalCluster {
             Implementations code, long gid, int id, List<Address> servers, ForegroundServers foreground) {
         if (isSharded()) {
             foreground.open(
-                    ProcessLayers.shardServer(code).define(gid, id, servers, configServers, ShardOptions.DEFAULT),
+                    ProcessLayers.shardServer(code)
+                            .define(
+                                    gid,
+                                    id,
+                                    servers,
+                                    configServers,
+                                    ShardOptions.DEFAULT.withService(ServiceOptions.BATCHED)),
                     folder.resolve("shard-" + gid + "-" + id));
         } else {
             foreground.open(
-                    ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.DEFAULT, KvLimits.DEFAULT),
+                    ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT),
                     folder.resolve("kv-" + id));
         }
     }

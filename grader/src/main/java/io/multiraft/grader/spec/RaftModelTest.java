@@ -136,7 +136,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 times.electionTimeoutMin(),
                 times.electionTimeoutMax(),
                 PAYLOAD_BYTES[random.nextInt(PAYLOAD_BYTES.length)],
-                MAX_COMMAND_BYTES);
+                MAX_COMMAND_BYTES,
+                false);
         this.config = new RaftConfig(
                 IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList(), options);
         this.judge = new RaftJudge(

@@ -110,7 +110,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                         raft.electionTimeoutMin(),
                         raft.electionTimeoutMax(),
                         raft.maxPayloadBytes(),
-                        MAX_COMMAND_BYTES),
+                        MAX_COMMAND_BYTES,
+                        false),
                 Duration.ofSeconds(SimRandom.of(seed, 0x54494D45).chancePermille(250) ? 5 : 2),
                 random.nextBoolean() ? 20 : 100_000);
         ServiceSpecification specification = new ServiceSpecification(LIMITS, profile.hasScopes());

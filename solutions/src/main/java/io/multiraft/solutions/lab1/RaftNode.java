@@ -494,7 +494,7 @@ final class RaftNode implements Raft {
                 LogEntry.newBuilder().setTerm(currentTerm).setCommand(command).build();
         append(List.of(entry));
         Proposal accepted = new Proposal.Accepted(log.lastIndex(), currentTerm);
-        leader.followers().forEach(this::replicateTo);
+        replicateProposals(leader);
         advanceCommitIndex();
         return accepted;
         // endregion
@@ -518,6 +518,22 @@ final class RaftNode implements Raft {
     }
 
     // region 1B
+    /**
+     * Sends new entries to the followers. A timer without a delay fires after the requests that have already arrived,
+     * so their commands share one AppendEntries and one sync on each follower.
+     */
+    private void replicateProposals(Leader leader) {
+        if (options.batchProposals()) {
+            context.setTimer("replicate", Duration.ZERO, () -> {
+                if (role instanceof Leader current) {
+                    current.followers().forEach(this::replicateTo);
+                }
+            });
+        } else {
+            leader.followers().forEach(this::replicateTo);
+        }
+    }
+
     /** After a reply: advances commitIndex and sends the follower what it needs next. */
     private void continueReplication(Progress follower) {
         advanceCommitIndex();

@@ -73,7 +73,7 @@ final class ServerRunner {
             names = "--compact-after",
             paramLabel = "BYTES",
             description = "Compact the log whenever commands of this total size have been applied. Default: 8 MiB.")
-    private long compactAfterBytes = ServiceOptions.DEFAULT.compactAfterBytes();
+    private long compactAfterBytes = ServiceOptions.BATCHED.compactAfterBytes();
 
     @Option(names = "--trace", description = "Print all trace events of the node.")
     private boolean trace;
@@ -97,7 +97,7 @@ final class ServerRunner {
         if (compactAfterBytes < 1) {
             throw new IllegalArgumentException("--compact-after must be positive, not " + compactAfterBytes);
         }
-        return ServiceOptions.DEFAULT.withCompactAfterBytes(compactAfterBytes);
+        return ServiceOptions.BATCHED.withCompactAfterBytes(compactAfterBytes);
     }
 
     /** Prints a notice before the server starts. */
