@@ -220,6 +220,9 @@ public final class Host implements AutoCloseable {
                         TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS),
                         TimeUnit.MILLISECONDS)
                 .addListener(done -> stopped.complete(null));
+        if (!config.isServer()) {
+            stopped.complete(null); // a client has no port to release, so a command can end without waiting
+        }
     }
 
     private void closeStorage() {

@@ -3,6 +3,7 @@ package io.multiraft.grader.bench;
 
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.run.JavaCommand;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -42,8 +43,7 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
         String qualifiedName = "io.multiraft.bench." + className;
         List<String> addresses = TemporaryCluster.freeAddresses();
         String members = String.join(",", addresses);
-        List<String> java = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        List<String> java = new ArrayList<>(List.of(JavaCommand.executable()));
         java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // as for the servers of the labs
         java.addAll(List.of("-cp", jar.toString(), qualifiedName));
         cluster.start((index, data) -> Stream.concat(java.stream(), Stream.of(addresses.get(index), members, data))

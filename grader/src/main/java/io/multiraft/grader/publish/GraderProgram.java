@@ -3,6 +3,7 @@ package io.multiraft.grader.publish;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.LayerCompiler;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +27,9 @@ final class GraderProgram {
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String OWN_CODE = "io/multiraft/";
 
+    /** The classes that the launcher puts into an archive, so that commands start faster. */
+    private static final String CLASS_LIST = "classes.txt";
+
     private GraderProgram() {}
 
     /** The files by their path in the folder {@code grader}. */
@@ -46,6 +50,10 @@ final class GraderProgram {
             throw new IllegalStateException("the class path does not contain " + MAIN_CLASS);
         }
         files.put("grader.jar", grader.with(MANIFEST, manifest(files.keySet())).toBytes());
+        Path classList = LayerCompiler.locationOf(GraderProgram.class).resolveSibling(CLASS_LIST);
+        if (Files.exists(classList)) {
+            files.put(CLASS_LIST, FileAccess.readBytes(classList));
+        }
         return files;
     }
 

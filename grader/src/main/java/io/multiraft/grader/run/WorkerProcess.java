@@ -6,7 +6,6 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -45,24 +44,18 @@ final class WorkerProcess implements AutoCloseable {
     }
 
     private static List<String> command(int threads, List<String> options) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> allOptions = new ArrayList<>(List.of(
                 "-Xmx1g",
                 "-Xmn64m",
-                "-XX:+UseSerialGC",
+
                 // a grading is short: with the usual inlining, the JIT compiler would take half of its time
                 "-XX:FreqInlineSize=100",
                 "-XX:InlineSmallCode=600",
-                "-Xshare:auto",
                 "-Djqwik.database=",
-                Timeouts.current().jvmOption(),
-                "-cp",
-                System.getProperty("java.class.path")));
-        if (Runtime.version().feature() >= 23) {
-            command.add(1, "--sun-misc-unsafe-memory-access=allow");
-        }
-        command.addAll(options); // may override those above
-        command.addAll(List.of(Worker.class.getName(), Integer.toString(threads)));
+                Timeouts.current().jvmOption()));
+        allOptions.addAll(options);
+        List<String> command = JavaCommand.of(allOptions, Worker.class.getName());
+        command.add(Integer.toString(threads));
         return command;
     }
 

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.Json;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Does what the most frequent commands do, once after each build. The launcher records which classes this loads, and
+ * puts them into an archive from which Java starts faster (class data sharing). As a side effect, the compiled
+ * reference is in the cache before the first server needs it.
+ */
+final class TrainingRun {
+    /** A contributor may have added a bug to the reference, which must not block the launcher. */
+    private static final int TIMEOUT_SECONDS = 60;
+
+    private TrainingRun() {}
+
+    /** Entry point. The argument is a folder for temporary data. */
+    public static void main(String[] args) {
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> Runtime.getRuntime().halt(ExitCode.FAILURE));
+        try {
+            ImplementationChoice reference = ImplementationChoice.all("reference");
+            Lab.commandLine();
+            grade(reference);
+            useCluster(reference, Path.of(args[0]));
+        } finally {
+            Runtime.getRuntime().halt(ExitCode.OK);
+        }
+    }
+
+    private static void grade(ImplementationChoice choice) {
+        List<TestCase> tests = new TestCatalogue().select(List.of("1A"));
+        GradeReport report =
+                new Grading(LabHome.path(), choice, 1, 1, (completed, total, events) -> {}).grade(tests, 1, true);
+        Json.toIndentedText(report);
+    }
+
+    private static void useCluster(ImplementationChoice choice, Path folder) {
+        OptionalInt one = OptionalInt.of(1);
+        LocalCluster cluster =
+                LocalCluster.loadOrCreate(folder, new LocalCluster.Shape(one, one, one, OptionalInt.empty()), 0);
+        PrintWriter silent = new PrintWriter(Writer.nullWriter());
+        ForegroundServers servers = new ForegroundServers(silent, silent, false);
+        cluster.open(new Implementations(new LayerCompiler(LabHome.path()).compile(choice, cluster.layers())), servers);
+        if (servers.start()) {
+            cluster.joinGroupsIfNew();
+            Lab.run("kv", "put", "key", "value", "--impl=reference", "--data=" + folder);
+        }
+    }
+}
