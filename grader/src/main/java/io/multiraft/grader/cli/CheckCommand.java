@@ -61,8 +61,8 @@ final class CheckCommand implements Callable<Integer> {
             names = "--html",
             paramLabel = "FILE|FOLDER",
             description =
-                    "Write a picture of the first history that is not linearizable to a file whose name ends with .html, or"
-                            + " pictures of all such histories to a folder.")
+                    "Write diagrams of the histories that are not linearizable. If the path ends with .html, only the first"
+                            + " diagram is written; otherwise, the path is a folder for all of them.")
     private Path html;
 
     private record Case(RecordedHistories.ExpectedVerdict expected, RecordedHistory<?, ?, ?> history) {}
@@ -76,7 +76,7 @@ final class CheckCommand implements Callable<Integer> {
         PictureWriter pictures = new PictureWriter();
         pictures.createFolder();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "ref. steps", ""));
+        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "tsv steps", ""));
         long startNanos = System.nanoTime();
         List<String> different = new ArrayList<>();
         for (Case each : cases) {
@@ -115,16 +115,16 @@ final class CheckCommand implements Callable<Integer> {
         RecordedHistories.ExpectedVerdict expected = each.expected();
         CheckedHistory<?, ?, ?> checked =
                 CheckedHistory.of(each.history(), maxSteps, pruned ? Pruning.FULL : Pruning.NONE);
-        String name = RecordedHistories.nameOf(checked.verdict());
+        String actualVerdict = RecordedHistories.nameOf(checked.verdict());
         int operations = each.history().operations().size();
-        boolean same = name.equals(expected.verdict()) && operations == expected.operations();
+        boolean same = actualVerdict.equals(expected.verdict()) && operations == expected.operations();
         PrintWriter out = spec.commandLine().getOut();
         out.println(row(
                 expected.file(),
                 expected.model(),
                 String.valueOf(operations),
                 expected.verdict(),
-                name,
+                actualVerdict,
                 String.valueOf(checked.verdict().steps()),
                 String.valueOf(expected.steps()),
                 same ? "" : operations == expected.operations() ? "  DIFFERS" : "  WRONG NUMBER OF OPERATIONS"));

@@ -176,7 +176,7 @@ final class MutantsCommand implements Callable<Integer> {
     private void print(VariantResult variant) {
         String facts = switch (variant.status()) {
             case CLEAN -> "passed all tests";
-            case BLAMED ->
+            case FALSE_ALARM ->
                 "correct, but failed " + variant.falseAlarms().size()
                         + (variant.falseAlarms().size() == 1 ? " test" : " tests");
             case BAD_PATCH -> pathOfPatch(variant.lab(), variant.id()) + " " + variant.reason();

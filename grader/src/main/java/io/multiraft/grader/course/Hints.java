@@ -35,7 +35,7 @@ public final class Hints {
     }
 
     /**
-     * The hint about the usual cause if {@code test} of {@code step} violates {@code property}.
+     * Returns the hint for a violation of {@code property} in the given test and step.
      *
      * @param message message of the failure; may be null
      */

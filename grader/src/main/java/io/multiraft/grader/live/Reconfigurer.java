@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
  * the previous one without a pause.
  */
 final class Reconfigurer implements AutoCloseable {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of this class's own stream of random numbers, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x434F4E46;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * How often to query the configuration, each time for {@link #TIMEOUT}, before the config servers count as
+     * Maximum number of queries, each waiting up to {@link #TIMEOUT}, before the config servers count as
      * unavailable.
      */
     private static final int ATTEMPTS = 60;
@@ -53,7 +53,7 @@ final class Reconfigurer implements AutoCloseable {
     private final EventLog eventLog;
     private final HistoryRecorder recorder;
     private final SimRandom random;
-    private final BlockingConfigClient session;
+    private final BlockingConfigClient configClient;
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread;
@@ -77,7 +77,7 @@ final class Reconfigurer implements AutoCloseable {
         this.eventLog = eventLog;
         this.recorder = recorder;
         random = SimRandom.of(seed, RANDOM_STREAM);
-        session = BlockingConfigClient.open(configServers, TIMEOUT);
+        configClient = BlockingConfigClient.open(configServers, TIMEOUT);
         for (String kind : List.of("join", "leave", "move", "migrations", "buckets-moved")) {
             counts.put(kind, 0L);
         }
@@ -108,7 +108,7 @@ final class Reconfigurer implements AutoCloseable {
     public void close() {
         stopped.countDown();
         thread.interrupt();
-        session.close();
+        configClient.close();
     }
 
     /**
@@ -196,7 +196,7 @@ final class Reconfigurer implements AutoCloseable {
      * so far; it may still take effect later.
      */
     private void execute(String kind, ConfigCommand command, String description) {
-        ConfigResult result = session.execute(command);
+        ConfigResult result = configClient.execute(command);
         if (result instanceof ConfigResult.Refused refused) {
             eventLog.append(description + " was refused: " + refused.message());
         }
@@ -229,7 +229,7 @@ final class Reconfigurer implements AutoCloseable {
 
     private void queryLatest() {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            if (session.execute(ConfigCommands.query(ConfigCommands.LATEST)) instanceof ConfigResult.Found found) {
+            if (configClient.execute(ConfigCommands.query(ConfigCommands.LATEST)) instanceof ConfigResult.Found found) {
                 latest = found.config();
                 return;
             }

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * Creates the processes of servers. Each server listens at a free port and is reached only through proxies.
- * Servers identify each other by the proxy addresses that clients use. To connect to each other they use separate
- * proxies, which the option {@code --route} assigns to these addresses.
+ * A server's identity is the address of its proxy for clients. Traffic between servers goes through other proxies:
+ * {@code --route A=B} tells a server to reach its peer A through the proxy B.
  */
 final class ServerProcessFactory {
     private final LiveSetup setup;

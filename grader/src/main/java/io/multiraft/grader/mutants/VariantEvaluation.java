@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Evaluates one variant with all runs of all tests of its lab, as in a grading. */
+/** Checks that a variant, which is an alternative correct solution, passes all tests of its lab. */
 public final class VariantEvaluation {
 
     /** Number of runs in one call of {@link PatchRunner#run}. */
@@ -44,7 +44,7 @@ public final class VariantEvaluation {
         for (TestCase test : runner.tests(entry)) {
             run(test, classes);
         }
-        return verdict(falseAlarms.isEmpty() ? Status.CLEAN : Status.BLAMED, "");
+        return verdict(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");
     }
 
     private void run(TestCase test, CompiledLayers classes) {

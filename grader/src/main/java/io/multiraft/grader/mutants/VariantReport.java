@@ -33,14 +33,17 @@ public record VariantReport(List<VariantResult> variants, long clean, long total
         /** All tests passed. */
         CLEAN,
         /** At least one test failed, although the variant is correct. */
-        BLAMED,
+        FALSE_ALARM,
         /** The patch is invalid. */
         BAD_PATCH;
 
         @Override
         @JsonValue
         public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            // scripts outside the repository know a false alarm as "blamed"
+            return this == FALSE_ALARM
+                    ? "blamed"
+                    : name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -16,8 +16,8 @@ public final class AllLayerOptions extends ShardLayerOptions {
     private String client;
 
     @Override
-    void addSingleLayers(Map<String, String> implementationByLabel) {
-        super.addSingleLayers(implementationByLabel);
+    void addLayerOverrides(Map<String, String> implementationByLabel) {
+        super.addLayerOverrides(implementationByLabel);
         implementationByLabel.put("config", config);
         implementationByLabel.put("client", client);
     }

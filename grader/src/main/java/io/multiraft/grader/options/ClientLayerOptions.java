@@ -12,7 +12,7 @@ public final class ClientLayerOptions extends LayerOptions {
     private String client;
 
     @Override
-    void addSingleLayers(Map<String, String> implementationByLabel) {
+    void addLayerOverrides(Map<String, String> implementationByLabel) {
         implementationByLabel.put("client", client);
     }
 }

@@ -30,19 +30,19 @@ public abstract class LayerOptions {
     private String implementation;
 
     /** Adds the implementations of single layers by their labels; null stands for an option that is missing. */
-    abstract void addSingleLayers(Map<String, String> implementationByLabel);
+    abstract void addLayerOverrides(Map<String, String> implementationByLabel);
 
     /** Whether an implementation was requested, at least for one layer. */
     public final boolean isGiven() {
         Map<String, String> implementationByLabel = new HashMap<>();
-        addSingleLayers(implementationByLabel);
+        addLayerOverrides(implementationByLabel);
         return implementation != null || implementationByLabel.values().stream().anyMatch(Objects::nonNull);
     }
 
     /** The requested implementations. */
     public final ImplementationChoice choice() {
         Map<String, String> implementationByLabel = new HashMap<>();
-        addSingleLayers(implementationByLabel);
+        addLayerOverrides(implementationByLabel);
         ImplementationChoice choice = ImplementationChoice.all(implementation == null ? MINE : checked(implementation));
         for (Layer layer : Layer.values()) {
             String chosen = implementationByLabel.get(layer.label());

@@ -25,7 +25,7 @@ public class ShardLayerOptions extends LayerOptions {
     private String shard;
 
     @Override
-    void addSingleLayers(Map<String, String> implementationByLabel) {
+    void addLayerOverrides(Map<String, String> implementationByLabel) {
         implementationByLabel.put("raft", raft);
         implementationByLabel.put("kv", kv);
         implementationByLabel.put("shard", shard);

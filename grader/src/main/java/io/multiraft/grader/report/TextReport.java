@@ -103,7 +103,7 @@ public final class TextReport {
         if (!task.startsWith(step.step()) || step.openMethods().isEmpty()) {
             return; // the task belongs to an earlier step, or no open method was found
         }
-        out.println("      open methods:");
+        out.println("      methods to write:");
         int placeWidth = 0;
         int nameWidth = 0;
         for (OpenMethod method : step.openMethods()) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class FaultyLayerFinder {
     private static final String REFERENCE = "reference";
 
-    /** Maximum number of random runs that are tried if the failed run passes with a single layer under test. */
+    /** Maximum number of random runs to try if the original failure does not recur when one layer is tested alone. */
     private static final long RANDOM_RUNS = 50;
 
     private final LayerCompiler compiler;
@@ -31,10 +31,10 @@ final class FaultyLayerFinder {
     }
 
     /**
-     * Returns the label of the faulty layer. If the search does not find it, returns the label of the first layer that
-     * is written in the lab of the test.
+     * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer
+     * that students implement in the test's lab.
      *
-     * @param run the failed run, perhaps with a smaller schedule; empty if no single run shows the failure
+     * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
     String find(PlannedTest planned, Optional<RunInput> run) {
         List<Layer> layers = Layer.usedBy(planned.test().lab());

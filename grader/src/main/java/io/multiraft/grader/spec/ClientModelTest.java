@@ -98,7 +98,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     private final List<ClientCommand> completed = new ArrayList<>();
 
     private KvClient client;
-    private int values;
+    private int valueCounter;
 
     private ClientModelTest(KvClientOptions options, Simulation simulation, ServerDirectory directory) {
         this.options = options;
@@ -107,7 +107,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         this.judge = new ClientJudge(simulation, directory, options);
     }
 
-    /** The random steps for a client of lab 2 that belongs to {@code seed}. */
+    /** Generates random steps from {@code seed} to test a client of lab 2. */
     public static RandomSteps<ScriptedStep<Kind>> random(KvClientFactory factory, long seed) {
         int size = GROUP_SIZES[SimRandom.of(seed, 0x434C4E54).nextInt(GROUP_SIZES.length)];
         List<Address> servers =
@@ -115,7 +115,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         return random(KINDS, seed, ignored -> new ServerDirectory.SingleGroup(factory, servers));
     }
 
-    /** The random steps for a client of lab 4 that belongs to {@code seed}. */
+    /** Generates random steps from {@code seed} to test a client of lab 4. */
     public static RandomSteps<ScriptedStep<Kind>> randomRouting(ShardClientFactory factory, long seed) {
         return random(
                 ROUTING_KINDS,
@@ -145,7 +145,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         directory.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
         simulation.addNode(CLIENT, report -> new ClientNode());
         steps.forEach(this::execute);
-        examine();
+        recoverAndCheckLiveness();
     }
 
     /** Keeps all requests, so that the servers can reply to them at any later time. */
@@ -167,7 +167,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
                 .orElse("a request");
     }
 
-    /** A node with the client under test, and a caller that may submit the next command in the callback of another. */
+    /** Hosts the client under test and submits commands to it, sometimes from the previous command's callback. */
     private final class ClientNode implements Node {
         private NodeContext context;
 
@@ -207,8 +207,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         String name = "command " + number + " (" + command.getOperation() + ")";
         ClientCommand created = new ClientCommand(name, command, followUps, nowMicros);
         commands.add(created);
-        record("c1 gets " + name
-                + (followUps == 0 ? "." : ", and will get another one in the callback with its result."));
+        record("c1 gets " + name + (followUps == 0 ? "." : ". Its result callback will submit another command."));
         return created;
     }
 
@@ -222,9 +221,9 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
                 run(MILLI);
             }
             case REPLY -> reply(requests.size() - 1, step);
-            case LATE_REPLY -> reply(requests.isEmpty() ? -1 : step.actor() % requests.size(), step);
+            case LATE_REPLY -> reply(requests.isEmpty() ? -1 : step.selector() % requests.size(), step);
             case WAIT -> run(WAITS[step.amount() % WAITS.length] * MILLI);
-            case CHANGE -> directory.change(step.actor(), step.choice()).ifPresent(this::record);
+            case CHANGE -> directory.change(step.selector(), step.choice()).ifPresent(this::record);
         }
     }
 
@@ -241,14 +240,14 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             KvReply reply = newReply(request, step);
             long now = simulation.nowMicros();
             reply(request, reply);
-            if (!reply.getLeaderHint().isEmpty() && step.actor() % 3 == 0) {
-                nameEachOther(request, now);
+            if (!reply.getLeaderHint().isEmpty() && step.selector() % 3 == 0) {
+                redirectBackAndForth(request, now);
             }
         }
     }
 
-    /** While the client follows hints at once, each server names the previous one as the leader, at most three times. */
-    private void nameEachOther(Message rejected, long since) {
+    /** Redirects the client to the server that it came from, up to three times, as long as it retries immediately. */
+    private void redirectBackAndForth(Message rejected, long since) {
         Message previous = rejected;
         for (int i = 0; i < 3 && !requests.isEmpty(); i++) {
             Message latest = requests.get(requests.size() - 1);
@@ -297,7 +296,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             case 5 ->
                 KvReply.newBuilder()
                         .setError(ErrorCode.TOO_LARGE)
-                        .setLimitBytes(++values)
+                        .setLimitBytes(++valueCounter)
                         .build();
             case 6 -> KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
             case 7 -> KvReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
@@ -306,7 +305,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     /**
-     * Whether the request has reached the right group. The messages of lab 4 begin with the same fields as in lab 2.
+     * Whether the request has reached the right group. A request of lab 4 can be parsed as a {@code KvRequest},
+     * because its first fields are the same.
      */
     private boolean hasReachedOwner(Message request) {
         return directory.isResponsible(
@@ -320,9 +320,9 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     /** A successful reply. The value is usually unique, and sometimes empty. */
     private KvReply ok() {
-        values++;
+        valueCounter++;
         return KvReply.newBuilder()
-                .setValue(ByteString.copyFromUtf8(values % 4 == 0 ? "" : "v" + values))
+                .setValue(ByteString.copyFromUtf8(valueCounter % 4 == 0 ? "" : "v" + valueCounter))
                 .build();
     }
 
@@ -335,8 +335,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     // ==== After the last step ========================================================================================
 
-    /** All commands must get a result, also a new one. Then the client must become silent. */
-    private void examine() {
+    /** Ends all faults. All pending commands and one new command must complete. Then the client must stop sending. */
+    private void recoverAndCheckLiveness() {
         directory.recover();
         record("From now on, the last server of each group is the leader, and all servers reply.");
         requests.clear();

@@ -193,7 +193,7 @@ final class RoutedGroups implements ServerDirectory {
     }
 
     @Override
-    public Optional<String> change(int actor, int choice) {
+    public Optional<String> change(int selector, int choice) {
         if (choice % 3 == 0) {
             configServersAreDown = !configServersAreDown;
             return Optional.of("The config servers " + (configServersAreDown ? "crash." : "run again."));
@@ -206,7 +206,7 @@ final class RoutedGroups implements ServerDirectory {
         }
         List<Long> gids = new ArrayList<>(groups.keySet());
         gids.add(Config.UNASSIGNED);
-        int bucket = actor % BUCKETS;
+        int bucket = selector % BUCKETS;
         long gid = gids.get(choice / 3 % gids.size());
         List<Long> owners = new ArrayList<>(latest().buckets());
         owners.set(bucket, gid);

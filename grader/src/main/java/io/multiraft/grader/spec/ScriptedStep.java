@@ -10,11 +10,11 @@ import java.util.List;
  * possible, the step does nothing, so any steps can be removed from a test.
  *
  * @param <K> the kinds of steps
- * @param actor chooses who acts
+ * @param selector selects what the step concerns, for example a server, a client or a request
  * @param choice chooses what happens in detail
  * @param amount chooses how much
  */
-public record ScriptedStep<K>(K kind, int actor, int choice, int amount) {
+public record ScriptedStep<K>(K kind, int selector, int choice, int amount) {
     private static final int CHOICES = 1_000;
 
     /** Draws up to {@code maxSteps} steps. A kind that is listed several times is more frequent. */

@@ -58,7 +58,7 @@ interface ServerDirectory {
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.
      */
-    Optional<String> change(int actor, int choice);
+    Optional<String> change(int selector, int choice);
 
     /** Restarts the config servers and gives each bucket an owner, so that the client can complete each command. */
     void recover();
@@ -122,7 +122,7 @@ interface ServerDirectory {
         }
 
         @Override
-        public Optional<String> change(int actor, int choice) {
+        public Optional<String> change(int selector, int choice) {
             return Optional.empty();
         }
 

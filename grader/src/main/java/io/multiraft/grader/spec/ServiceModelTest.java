@@ -182,8 +182,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     // ==== Steps ======================================================================================================
 
     private void execute(ScriptedStep<Kind> step) {
-        GroupMember member = members.get(step.actor() % members.size());
-        Client client = clients.get(step.actor() / 2 % clients.size());
+        GroupMember member = members.get(step.selector() % members.size());
+        Client client = clients.get(step.selector() / 2 % clients.size());
         switch (step.kind()) {
             case COMMAND -> send(receiver(step), newCommand(client, step));
             case DUPLICATE -> repeat(receiver(step), client, 0);
@@ -208,8 +208,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     /** The latest leader, or sometimes a member that is not the leader or does not know that it has been deposed. */
     private GroupMember receiver(ScriptedStep<Kind> step) {
         return latestLeader()
-                .filter(leader -> step.actor() % 10 < 7)
-                .orElse(members.get(step.actor() % members.size()));
+                .filter(leader -> step.selector() % 10 < 7)
+                .orElse(members.get(step.selector() % members.size()));
     }
 
     private Optional<GroupMember> latestLeader() {
@@ -254,7 +254,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         int special = step.amount() % 40;
         if (special < 4) {
             int[] sizes = {LIMITS.maxValueBytes(), LIMITS.maxValueBytes() + 1, 0, MAX_COMMAND_BYTES + 500};
-            return command(step.actor() % 2 == 0 ? Operation.PUT : Operation.APPEND, key, ".".repeat(sizes[special]));
+            return command(
+                    step.selector() % 2 == 0 ? Operation.PUT : Operation.APPEND, key, ".".repeat(sizes[special]));
         }
         Operation[] operations = {Operation.APPEND, Operation.APPEND, Operation.PUT, Operation.DELETE};
         Operation operation = operations[step.choice() / 10 % operations.length];
@@ -369,10 +370,10 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         if (members.size() == 1) {
             return;
         }
-        if (step.actor() % 5 == 0) {
+        if (step.selector() % 5 == 0) {
             electOtherMember();
         } else {
-            elect(members.get(step.actor() % members.size()));
+            elect(members.get(step.selector() % members.size()));
         }
     }
 

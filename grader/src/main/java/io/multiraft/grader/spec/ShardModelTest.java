@@ -262,12 +262,12 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             case CONFIGURE -> configure(step);
             case COMMAND -> sendCommand(step);
             case RETRY -> retry(step);
-            case PROCEED -> proceed(choose(neighbours, step.actor()), step);
-            case REPLY -> reply(choose(neighbours, step.actor()), step);
+            case PROCEED -> proceed(choose(neighbours, step.selector()), step);
+            case REPLY -> reply(choose(neighbours, step.selector()), step);
             case REPLY_TO_ALL -> replyToAll(step);
             case DELIVER_LATE_REPLY -> deliverLateReply(step);
             case PULL -> pullChunks(step);
-            case DELETE -> delete(choose(neighbours, step.actor()), chooseForDelete(step));
+            case DELETE -> delete(choose(neighbours, step.selector()), chooseForDelete(step));
             case REPEAT_REQUEST -> repeatRequest(step);
             case WAIT -> waitFor(WAITS[step.amount() % WAITS.length]);
             case CHANGE_LEADER -> changeLeader(step);
@@ -294,7 +294,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 Stream.of(1L, 2L, 3L).filter(gid -> !members.contains(gid)).toList();
         int kind = step.choice() % 4;
         if (members.isEmpty() || (kind == 0 && !others.isEmpty())) {
-            long gid = choose(others, step.actor());
+            long gid = choose(others, step.selector());
             List<Long> joining = profile.hasMigration() ? List.of(gid) : others;
             Map<Long, List<Address>> joined = new HashMap<>(last.groups());
             joining.forEach(each -> joined.put(each, addresses(each)));
@@ -303,7 +303,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                     joined,
                     last.buckets());
         } else if (kind == 1) {
-            long gid = choose(members, step.actor());
+            long gid = choose(members, step.selector());
             Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
             remaining.remove(gid);
             if (step.amount() % 3 == 0) {
@@ -313,7 +313,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             }
         } else {
             int bucket = step.amount() % buckets;
-            long gid = choose(members, step.actor());
+            long gid = choose(members, step.selector());
             List<Long> owners = new ArrayList<>(last.buckets());
             if (owners.get(bucket) != gid) {
                 owners.set(bucket, gid);
@@ -376,7 +376,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     // ---- clients ----------------------------------------------------------------------------------------------------
 
     private void sendCommand(ScriptedStep<ShardStep> step) {
-        Client client = choose(clients, step.actor());
+        Client client = choose(clients, step.selector());
         Operation[] operations = {Operation.APPEND, Operation.APPEND, Operation.PUT, Operation.GET, Operation.DELETE};
         Operation operation = operations[step.choice() % operations.length];
         String key = choose(keys.get(step.amount() % buckets), step.choice() / 10);
@@ -418,7 +418,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
      * execute the command.
      */
     private void retry(ScriptedStep<ShardStep> step) {
-        Optional<BucketCommand> last = choose(clients, step.actor()).last;
+        Optional<BucketCommand> last = choose(clients, step.selector()).last;
         if (last.filter(command -> command.operation() != Operation.GET).isEmpty()) {
             return;
         }
@@ -482,7 +482,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** A neighbour requests some chunks, one after the other. */
     private void pullChunks(ScriptedStep<ShardStep> step) {
         for (int i = 0; i <= step.amount() % 6; i++) {
-            pull(choose(neighbours, step.actor()), choose(group.servers(), step.choice()));
+            pull(choose(neighbours, step.selector()), choose(group.servers(), step.choice()));
         }
     }
 
@@ -593,7 +593,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     private void replyToAll(ScriptedStep<ShardStep> step) {
-        int leftOut = step.actor() % 4;
+        int leftOut = step.selector() % 4;
         for (int i = 0; i < neighbours.size(); i++) {
             if (i != leftOut) {
                 NeighbourGroup neighbour = neighbours.get(i);
@@ -670,7 +670,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     // ---- the group under test ---------------------------------------------------------------------------------------
 
     private void changeLeader(ScriptedStep<ShardStep> step) {
-        Server next = choose(group.servers(), step.actor());
+        Server next = choose(group.servers(), step.selector());
         long uncommitted = group.log().lastIndex() - group.log().commitIndex();
         long kept = uncommitted == 0 ? 0 : step.amount() % (uncommitted + 1);
         boolean previousKnows = step.choice() % 3 != 0;
@@ -691,7 +691,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     private void lag(ScriptedStep<ShardStep> step) {
-        Server server = choose(group.servers(), step.actor());
+        Server server = choose(group.servers(), step.selector());
         if (server.isLagging()) {
             boolean snapshot = step.choice() % 2 == 0;
             record(server.address() + (snapshot ? " receives a snapshot." : " applies all missing entries."));
@@ -708,7 +708,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private void restart(ScriptedStep<ShardStep> step) {
         List<Server> restarted =
-                step.actor() % 3 == 0 ? group.servers() : List.of(choose(group.servers(), step.choice()));
+                step.selector() % 3 == 0 ? group.servers() : List.of(choose(group.servers(), step.choice()));
         record(String.join(
                         ", ",
                         restarted.stream()

@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * One run of a graded test. It creates what the test needs from the code under test and the seed of the run: clusters,
- * and single nodes among scripted peers. Each lab has a subclass, with a constructor that takes a {@link Context}.
+ * One run of a graded test. Using the code under test and the run's seed, it builds the test's fixture: a cluster, or
+ * a single node with scripted peers.
+ * Each lab has a subclass, with a constructor that takes a {@link Context}.
  */
 public abstract class Trial {
 
@@ -82,7 +83,7 @@ public abstract class Trial {
         context.metrics().setTranscript(transcript);
     }
 
-    /** Executes random steps. If they fail, the report describes fewer steps that fail in the same way. */
+    /** Executes a random sequence of events. If it fails, the report shows a shortened sequence with the same failure. */
     protected final void execute(RandomSteps<?> steps) {
         steps.execute(
                 test -> {
@@ -97,7 +98,7 @@ public abstract class Trial {
         return context.recorder() != null;
     }
 
-    /** Whether servers must keep their state in crashes: from the third step of labs 1 to 3 on. */
+    /** Whether servers must keep their state across crashes. Labs 1 to 3 require this in step C and later. */
     protected final boolean isPersistenceRequired() {
         return step().charAt(1) >= 'C';
     }

@@ -41,7 +41,10 @@ public final class GroupCommands {
 
     /** A command that records that the previous owner has deleted its frozen copy. */
     public static ByteString completeDeletion(Handover handover) {
-        return GroupCommand.newBuilder().setDeleted(recordOf(handover)).build().toByteString();
+        return GroupCommand.newBuilder()
+                .setCompleteDeletion(recordOf(handover))
+                .build()
+                .toByteString();
     }
 
     /** A command that changes nothing. When it is committed, all entries before it are committed too. */

@@ -45,7 +45,8 @@ final class ShardApplication implements Application<GroupCommand> {
             case CONFIG -> adopt(ConfigEncoding.decode(command.getConfig()), state);
             case INSTALL -> group.install(command.getInstall(), state);
             case DELETE -> group.deleteFrozenCopy(GroupCommands.handoverOf(command.getDelete()), state);
-            case DELETED -> group.completeDeletion(GroupCommands.handoverOf(command.getDeleted()), state);
+            case COMPLETE_DELETION ->
+                group.completeDeletion(GroupCommands.handoverOf(command.getCompleteDeletion()), state);
             case NOTHING, COMMAND_NOT_SET -> {}
         }
         // only the commands of clients have sessions, so it does not matter whether the reply is recorded

@@ -119,7 +119,7 @@ class ProgressTest {
         Progress follower = new Progress(PEER, 30);
         long previousMatchIndex = 0;
         for (int step : steps) {
-            long index = step / 10 % 20; // successes may be ahead of nextIndex
+            long index = step / 10 % 20; // an acknowledged index may be higher than nextIndex
             switch (step % 10) {
                 case 0, 1, 2 -> follower.recordMatch(index);
                 case 3, 4 -> follower.recordRejection(follower.nextIndex() - 1, step % 25);

@@ -174,7 +174,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
     private void execute(ScriptedStep<Kind> step) {
         switch (step.kind()) {
             case CHANGE -> {
-                SimRandom random = SimRandom.of(step.choice(), step.actor(), step.amount());
+                SimRandom random = SimRandom.of(step.choice(), step.selector(), step.amount());
                 change(generator.randomChange(random), nBuckets);
             }
             case REPEAT -> {
@@ -190,7 +190,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
             }
             case CATCH_UP -> catchUp(1 + step.amount() % 5);
             case RESTART -> {
-                Server server = step.actor() % 2 == 0 ? n1 : n2;
+                Server server = step.selector() % 2 == 0 ? n1 : n2;
                 record(server.name + " restarts.");
                 server.restart(server.state.snapshot());
                 expectLatest(server, "has restarted");
