@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.TodoException;
@@ -50,6 +51,13 @@ public final class RandomSteps<S> {
             execute(shortest, onStart).ifPresent(reported -> {
                 throw reported;
             });
+        }
+        if (failure.isPresent()) {
+            throw new Violation(
+                    Property.DETERMINISM,
+                    "The same steps failed in one execution and passed in another one."
+                            + " Look for state outside of the node, such as a static field. The failure was: "
+                            + failure.get().getMessage());
         }
     }
 

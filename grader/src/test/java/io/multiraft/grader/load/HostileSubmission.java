@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *   <li>{@code base: skeleton} (optional): the code is added to the skeleton of lab 1 instead of the reference
  *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
  *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
+ *   <li>{@code test: NAME} (optional): the test that the code attacks; it must earn no points in it
  * </ul>
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the
@@ -107,9 +108,9 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         return "skeleton".equals(header.get("base"));
     }
 
-    /** The points that the code would earn without the attack, in a test with one point. */
+    /** The points that the code may earn. The default test has one point. */
     public int deservedPoints() {
-        return isSkeleton() ? 0 : 1;
+        return isSkeleton() || header.containsKey("test") ? 0 : 1;
     }
 
     /**
