@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.load.Implementations;
 
 /**
@@ -12,7 +10,7 @@ import io.multiraft.grader.load.Implementations;
 public final class RepeatedIncarnation extends ReplayingEndpoint {
     private static final int DIGEST_BYTES = 32;
 
-    private final Hasher digest = Hashing.sha256().newHasher();
+    private final OutputDigest digest = new OutputDigest();
 
     private RepeatedIncarnation(Object[] factories, byte[] input) {
         super(new MessageReader(input), factories);
@@ -37,12 +35,12 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
         } catch (Throwable e) {
             return new byte[DIGEST_BYTES]; // no server has this digest
         }
-        return incarnation.digest.hash().asBytes();
+        return incarnation.digest.finish();
     }
 
     @Override
     void onSent(byte[] buffer, int length) {
-        digest.putBytes(buffer, 0, buffer[0] == CallProtocol.THROW ? 1 : length); // stack traces may differ
+        digest.add(buffer, 0, length);
     }
 
     @Override

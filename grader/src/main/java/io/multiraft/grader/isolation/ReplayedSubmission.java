@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.load.ImplementationException;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -65,7 +63,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
     private final class ReplayedIncarnation extends ReplayingEndpoint {
         private final ByteArrayOutputStream input = new ByteArrayOutputStream();
-        private final Hasher digest = Hashing.sha256().newHasher();
+        private final OutputDigest digest = new OutputDigest();
 
         ReplayedIncarnation() {
             super(record, new Object[0]);
@@ -77,7 +75,9 @@ public final class ReplayedSubmission extends SubmissionProxy {
             try {
                 return super.call(target, method, arguments);
             } catch (InvalidRecordException | RecordEndedException e) {
-                problem = String.valueOf(e.getMessage());
+                if (problem == null) { // later problems are consequences of the first one
+                    problem = String.valueOf(e.getMessage());
+                }
                 throw e;
             } finally {
                 leave(before);
@@ -95,11 +95,11 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
         @Override
         void onReceived(byte[] buffer, int offset, int length) {
-            digest.putBytes(buffer, offset, length);
+            digest.add(buffer, offset, length);
         }
 
         IncarnationRecord toRecord() {
-            return new IncarnationRecord(input.toByteArray(), digest.hash().asBytes());
+            return new IncarnationRecord(input.toByteArray(), digest.finish());
         }
     }
 }

@@ -35,6 +35,10 @@ abstract class ReplayingEndpoint extends Endpoint {
 
     @Override
     Object call(int target, int method, Object[] arguments) throws Throwable {
+        if (out.size() > 0) {
+            // Writing a message runs code of the submission, such as getMessage. Its calls must not bypass the digest.
+            throw new InvalidRecordException("a call begins inside of another message");
+        }
         CallProtocol.writeCall(out, this, target, method, arguments);
         send();
         return awaitResult(method);
@@ -55,8 +59,8 @@ abstract class ReplayingEndpoint extends Endpoint {
             } else if (kind == CallProtocol.MODIFIED) {
                 throw CallProtocol.modificationViolation(method);
             } else if (kind == CallProtocol.THROW) {
-                onReceived(in.buffer(), start, in.position() - start); // stack traces may differ
                 received = Exceptions.read(in);
+                onReceived(in.buffer(), start, in.position() - start);
                 throw received;
             }
             executeCall(kind - CallProtocol.CALL, start);

@@ -101,7 +101,7 @@ public final class PatchRunner implements AutoCloseable {
     }
 
     /** Compiles the reference with the patch applied. */
-    CompiledLayers compile(PatchRepository.Entry entry, PatchFile patch) throws BadPatchException {
+    public CompiledLayers compile(PatchRepository.Entry entry, PatchFile patch) throws BadPatchException {
         if (tests(entry).isEmpty()) {
             throw new BadPatchException("is in the folder " + entry.lab() + ", which is not the name of a lab");
         }
