@@ -121,6 +121,7 @@ final class BoundaryTypes {
                 .flatMap(type -> Stream.of(type.getMethods()).sorted(Comparator.comparing(Method::toGenericString)))
                 .filter(method -> !Modifier.isStatic(method.getModifiers())
                         && !method.isBridge()
+                        && method.getReturnType() != float.class
                         && !method.getReturnType().getPackageName().equals("java.util.stream")
                         && Stream.of(method.getParameterTypes()).noneMatch(Class::isArray));
         try {

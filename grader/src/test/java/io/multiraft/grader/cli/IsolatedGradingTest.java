@@ -3,12 +3,14 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.options.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +52,16 @@ class IsolatedGradingTest {
         String first = grade("first.json", "--impl", "reference", "--isolated", "--seed-file", secret.toString());
         assertThat(grade("second.json", "--impl", "reference", "--isolated", "--seed-file", secret.toString()))
                 .isEqualTo(first);
+    }
+
+    @Test
+    void aServerCanUseAllKindsOfRandomNumbers() throws IOException {
+        Path repository = folder.resolve("repo");
+        String code =
+                "var random = context.random(); random.nextFloat(); random.nextGaussian(); random.nextBytes(new byte[9]);";
+        new HostileSubmission("honest", Map.of(), Map.of("start", code)).writeTo(repository, folder);
+        LabCommand result = LabCommand.run("grade", TESTS.get(0), "--impl", repository.toString(), "--isolated");
+        assertThat(result.exitCode()).as(result.out()).isEqualTo(ExitCode.OK);
     }
 
     @Test
