@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.load.CompiledLayers;
@@ -18,15 +19,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /**
  * Lets another process repeat each incarnation of a server, that is, everything from a boot to the next crash, without
  * the other servers. A server that shares information outside of its messages behaves differently when it is repeated,
  * because the process gets the servers of many tests in random order.
+ *
+ * <p>If a test has few incarnations, the random order can match the one in the test. They are therefore repeated in a
+ * second process, in reverse order: of any two, each is then repeated once before the other.
  */
 final class IncarnationVerifier implements AutoCloseable {
     /** Incarnations are collected until their inputs together exceed this size. */
     private static final long BATCH_BYTES = 64 << 20;
+
+    /** A test with more incarnations than this in a batch is repeated in one order only. */
+    private static final int MAX_REVERSED_INCARNATIONS = 100;
 
     private static final int DIGEST_BYTES = 32;
 
@@ -62,9 +70,10 @@ final class IncarnationVerifier implements AutoCloseable {
     }
 
     private void startBatches() {
+        awaitBatches(); // otherwise a slow process would let the batches fill the memory
         waiting.forEach((classes, tasks) -> {
             Collections.shuffle(tasks, random);
-            running.add(thread.submit(() -> verify(classes, tasks)));
+            running.add(thread.submit(() -> verifyInBothOrders(classes, tasks)));
         });
         waiting.clear();
         waitingBytes = 0;
@@ -76,6 +85,13 @@ final class IncarnationVerifier implements AutoCloseable {
      */
     synchronized RunOutcome confirm(TestMethod test, RunOutcome outcome) {
         startBatches();
+        awaitBatches();
+        return failed.contains(test)
+                ? new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, NOT_REPEATABLE)
+                : outcome;
+    }
+
+    private void awaitBatches() {
         try {
             for (Future<?> batch : running) {
                 batch.get();
@@ -87,9 +103,19 @@ final class IncarnationVerifier implements AutoCloseable {
             throw new IllegalStateException("repeating the servers failed: " + e.getCause(), e.getCause());
         }
         running.clear();
-        return failed.contains(test)
-                ? new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, NOT_REPEATABLE)
-                : outcome;
+    }
+
+    private void verifyInBothOrders(CompiledLayers classes, List<Task> tasks) {
+        verify(classes, tasks);
+        if (tasks.size() > 1) {
+            Map<TestMethod, Long> counts =
+                    tasks.stream().collect(Collectors.groupingBy(Task::test, Collectors.counting()));
+            verify(
+                    classes,
+                    Lists.reverse(tasks).stream()
+                            .filter(task -> counts.get(task.test()) <= MAX_REVERSED_INCARNATIONS)
+                            .toList());
+        }
     }
 
     /**
@@ -97,13 +123,15 @@ final class IncarnationVerifier implements AutoCloseable {
      * continue in a new process.
      */
     private void verify(CompiledLayers classes, List<Task> tasks) {
-        List<Task> remaining = tasks;
+        List<Task> remaining = withoutFailedTests(tasks);
         while (!remaining.isEmpty()) {
             int verified = verifyInOneProcess(classes, remaining);
-            remaining = remaining.subList(verified, remaining.size()).stream()
-                    .filter(task -> !failed.contains(task.test()))
-                    .toList();
+            remaining = withoutFailedTests(remaining.subList(verified, remaining.size()));
         }
+    }
+
+    private List<Task> withoutFailedTests(List<Task> tasks) {
+        return tasks.stream().filter(task -> !failed.contains(task.test())).toList();
     }
 
     /** Returns the number of verified tasks, including the one that has ended the process. */

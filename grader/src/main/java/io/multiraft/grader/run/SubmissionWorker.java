@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The child process that runs code under test for {@link IsolatedWorkers}. The grader does not trust anything that it
@@ -55,12 +56,10 @@ final class SubmissionWorker {
         System.setOut(output);
         System.setErr(output);
         try {
-            while (true) {
-                if (args[0].equals(RECORD)) {
-                    worker.record();
-                } else {
-                    worker.repeat();
-                }
+            if (args[0].equals(RECORD)) {
+                worker.recordAll();
+            } else {
+                worker.repeatAll();
             }
         } catch (EOFException e) {
             // the grader needs this process no longer
@@ -87,6 +86,12 @@ final class SubmissionWorker {
         }
     }
 
+    private void recordAll() throws IOException {
+        while (true) {
+            record();
+        }
+    }
+
     private void record() throws IOException {
         RunRequest request = Json.parse(readText(), RunRequest.class);
         RecordedSubmission recording = new RecordedSubmission(submission, replies);
@@ -105,6 +110,18 @@ final class SubmissionWorker {
     private void fail(String message) {
         sendText(FAILURE, message);
         Runtime.getRuntime().halt(1);
+    }
+
+    private void repeatAll() throws IOException {
+        AtomicLong repeated = new AtomicLong();
+        Watchdog watchdog = new Watchdog(
+                Thread.currentThread(), repeated::get, Timeouts.current().forIncarnations(), this::fail);
+        try (watchdog) {
+            while (true) {
+                repeat();
+                repeated.incrementAndGet();
+            }
+        }
     }
 
     /** Repeats one incarnation of a server and sends a digest of what it did. */

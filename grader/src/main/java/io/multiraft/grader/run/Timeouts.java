@@ -32,6 +32,11 @@ record Timeouts(long eventMillis, long blockedMillis, long requestMillis) {
         return new Timeouts(millis[0], millis[1], millis[2]);
     }
 
+    /** The limits if a whole incarnation of a server counts as one event, which may take as long as a request. */
+    Timeouts forIncarnations() {
+        return new Timeouts(requestMillis, blockedMillis, NO_LIMIT_MILLIS);
+    }
+
     /** The JVM option that gives a child process the same timeouts. */
     String jvmOption() {
         return LongStream.of(eventMillis, blockedMillis, requestMillis)
