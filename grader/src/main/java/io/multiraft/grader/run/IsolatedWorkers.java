@@ -56,7 +56,7 @@ final class IsolatedWorkers implements Workers {
         process.send(Json.toSingleLine(request).getBytes(StandardCharsets.UTF_8));
         process.flush();
         ReplayedSubmission submission = new ReplayedSubmission(record::nextBlock);
-        RunOutcome judged = new TestRunner(submission.implementations()).execute(request);
+        RunOutcome judged = judge(submission, request);
         RunOutcome outcome = record.complete(judged, submission.problem());
         process.requestCompleted();
         if (record.isComplete()) {
@@ -75,6 +75,14 @@ final class IsolatedWorkers implements Workers {
             verifier.add(request, submission.incarnations());
         }
         return outcome;
+    }
+
+    private static RunOutcome judge(ReplayedSubmission submission, RunRequest request) {
+        try {
+            return new TestRunner(submission.implementations()).execute(request);
+        } catch (OutOfMemoryError e) { // JUnit rethrows this error, even if it only comes from the record
+            return new RunOutcome.FailedOutsideRun(Property.CRASH, "the node's code used up all memory");
+        }
     }
 
     @Override

@@ -49,6 +49,20 @@ public final class WorkerPool implements Workers {
 
     @Override
     public RunOutcome execute(RunRequest request) {
+        RunOutcome outcome = executeInWorker(request);
+        long completed = outcome.totals().runs();
+        if (outcome.hasPassed()
+                && request instanceof RunRequest.Runs runs
+                && completed != runs.seeds().size()) {
+            return new RunOutcome.GraderError(
+                    outcome.totals(),
+                    "the worker process reported " + completed + " runs instead of "
+                            + runs.seeds().size());
+        }
+        return outcome;
+    }
+
+    private RunOutcome executeInWorker(RunRequest request) {
         Optional<String> reasonNotRun = scanResults.reasonNotRun(request.classes());
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
