@@ -10,12 +10,15 @@ import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.Json;
+import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -94,17 +97,32 @@ final class GradeCommand implements Callable<Integer> {
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
         long startNanos = System.nanoTime();
+        Duration timeLimit = isolation.timeLimit();
+        Optional<Sandbox> sandbox = isolation.sandbox(spec.commandLine().getErr());
         Grading grading = new Grading(
                 LabHome.path(),
                 layers.choice(),
                 isolation.seeds(Optional.ofNullable(seed)),
-                isolation.sandbox(spec.commandLine().getErr()),
+                sandbox,
                 workers,
                 progress);
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
-        GradeReport report = grading.grade(tests, schedules == null ? 0 : schedules, brief);
+        Supplier<GradeReport> grade = () -> grading.grade(tests, schedules == null ? 0 : schedules, brief);
+        Optional<GradeReport> report =
+                sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        if (report.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("lab: the grading reached the time limit of " + timeLimit.toMinutes()
+                            + " min. Use --time-limit to allow more time.");
+            return ExitCode.FAILURE;
+        }
+        return publish(report.get(), (System.nanoTime() - startNanos) / 1e9, savedProgress);
+    }
+
+    /** Prints and stores {@code report}. Returns the exit code. */
+    private int publish(GradeReport report, double seconds, ProgressFile savedProgress) {
         new TextReport(spec.commandLine().getOut(), LabHome.path(), coverage).print(report, seconds);
         savedProgress.recordFailure(report, layers.choice());
         if (schedules == null) { // with fewer schedules, a passed test says less

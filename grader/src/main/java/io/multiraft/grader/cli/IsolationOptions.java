@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Option;
 /** Options for code that may try to cheat or to do harm. */
 final class IsolationOptions {
     private static final int MIN_SECRET_BYTES = 16;
+    private static final int DEFAULT_TIME_LIMIT_MINUTES = 60;
 
     @Option(
             names = "--isolated",
@@ -39,6 +41,25 @@ final class IsolationOptions {
                     "With --isolated: file with a secret of at least 16 bytes, from which the seeds of all runs are"
                             + " derived. The same file gives the same report.")
     private Path seedFile;
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "MINUTES",
+            description = "With --isolated: a grading that takes longer ends without a report. Default: "
+                    + DEFAULT_TIME_LIMIT_MINUTES + ".")
+    private Long timeLimitMinutes;
+
+    /** How long an isolated grading may take. */
+    Duration timeLimit() {
+        if (timeLimitMinutes == null) {
+            return Duration.ofMinutes(DEFAULT_TIME_LIMIT_MINUTES);
+        }
+        requireIsolated("--time-limit");
+        if (timeLimitMinutes < 1) {
+            throw new IllegalArgumentException("--time-limit must be positive");
+        }
+        return Duration.ofMinutes(timeLimitMinutes);
+    }
 
     /** The seeds of the runs; {@code seed} is the value of {@code --seed}. */
     RunSeeds seeds(Optional<Long> seed) {
@@ -91,9 +112,7 @@ final class IsolationOptions {
             return Optional.empty();
         }
         Sandbox sandbox = Sandbox.create(chosen);
-        sandbox.problem().ifPresent(problem -> {
-            err.println("lab: " + problem + ". The code runs without a sandbox, and can read and write your files.");
-        });
+        sandbox.warning().ifPresent(warning -> err.println("lab: " + warning));
         return Optional.of(sandbox);
     }
 

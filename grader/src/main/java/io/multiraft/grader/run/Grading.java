@@ -161,6 +161,9 @@ public final class Grading {
             }
             applyCrossCheck(crossCheck, tallies.values());
             confirm(tallies.values(), workers);
+            if (isolation.filter(Sandbox::isStopped).isPresent()) {
+                throw new CancellationException("the grading has reached its time limit");
+            }
         }
         FailureReporter reporter =
                 new FailureReporter(home, requested, new FaultyLayerFinder(compiler, workers, seeds), workers);

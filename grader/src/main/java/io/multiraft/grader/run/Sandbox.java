@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -33,10 +39,13 @@ public final class Sandbox {
         OFF
     }
 
-    private static final List<String> SYSTEM_FOLDERS = List.of("/usr", "/bin", "/lib", "/lib32", "/lib64", "/sbin");
+    /** Not all of {@code /usr}: containers often keep the repository in {@code /usr/src} or {@code /usr/local}. */
+    private static final List<String> SYSTEM_FOLDERS =
+            List.of("/usr/bin", "/usr/lib", "/usr/lib64", "/usr/share", "/bin", "/lib", "/lib64");
 
-    /** No core dumps, no files with content, few open files, and an hour of processor time. */
-    private static final String LIMITS = "ulimit -c 0; ulimit -f 0; ulimit -n 512; ulimit -t 3600; exec \"$@\"";
+    /** No core dumps, no files with content, few open files, 3 GB of memory, and an hour of processor time. */
+    private static final String LIMITS =
+            "ulimit -c 0; ulimit -f 0; ulimit -n 512; ulimit -d 3000000; ulimit -t 3600; exec \"$@\"";
 
     /** Limits for a compiler: it may write files of limited size, and has a minute of processor time. */
     private static final String COMPILER_LIMITS =
@@ -54,6 +63,8 @@ public final class Sandbox {
 
     private final boolean usesBubblewrap;
     private final String problem;
+    private final List<Process> started = new ArrayList<>();
+    private boolean isStopped;
 
     private Sandbox(boolean usesBubblewrap, String problem) {
         this.usesBubblewrap = usesBubblewrap;
@@ -77,8 +88,9 @@ public final class Sandbox {
     }
 
     /** Why bubblewrap is not used although it was wanted, and what to do; empty if all is well. */
-    public Optional<String> problem() {
-        return Optional.ofNullable(problem);
+    public Optional<String> warning() {
+        return Optional.ofNullable(problem)
+                .map(reason -> reason + ". The code runs without a sandbox, and can read and write your files.");
     }
 
     private static Optional<String> reasonNotWorking() {
@@ -120,6 +132,8 @@ public final class Sandbox {
         command.addAll(List.of("--dev", "/dev"));
         readable.forEach(path -> command.addAll(List.of("--ro-bind", path.toString(), path.toString())));
         command.addAll(moreOptions);
+        // if the grader runs as root, the process could otherwise change the settings of the kernel in /proc/sys
+        command.addAll(List.of("--remount-ro", "/proc", "--remount-ro", "/dev"));
         command.addAll(List.of("--remount-ro", "/", "--chdir", "/"));
         return command;
     }
@@ -190,14 +204,61 @@ public final class Sandbox {
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().clear();
         builder.environment().put("LC_ALL", "C.UTF-8"); // otherwise Java cannot open files with non-ASCII names
+        return start(builder);
+    }
+
+    private synchronized Process start(ProcessBuilder builder) throws IOException {
+        if (isStopped) {
+            throw new IOException("the sandbox has been stopped");
+        }
+        started.removeIf(process -> !process.isAlive());
         try {
-            return STARTER.submit(builder::start).get();
+            Process process = STARTER.submit(builder::start).get();
+            started.add(process);
+            return process;
         } catch (ExecutionException e) {
             throw new IOException("a process cannot be started: " + e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    /**
+     * Returns the result of {@code grading}, which uses this sandbox. The limit applies to the elapsed time, because code
+     * can delay a grading without using the processor. If it is reached, all processes are ended, no new ones can be
+     * started, and the result is empty. There is no partial result: it would depend on the load of the machine.
+     */
+    public <T> Optional<T> callWithin(Duration limit, Supplier<T> grading) {
+        FutureTask<T> result = new FutureTask<>(grading::get);
+        Thread thread = new Thread(result, "isolated grading");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return Optional.of(Uninterruptibles.getUninterruptibly(result, limit.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            stop();
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            Throwables.throwIfUnchecked(e.getCause());
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private synchronized void stop() {
+        isStopped = true;
+        started.forEach(Sandbox::end);
+    }
+
+    /** Whether the processes were ended because of the time limit, so that their failures say nothing about the code. */
+    synchronized boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Ends {@code process} and those that it has started. */
+    static void end(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
     }
 
     /** The grader and its libraries, without the reference. */

@@ -24,6 +24,9 @@ final class SubmissionProcess implements AutoCloseable {
     /** A process that does not use the processor for this time during a request counts as blocked. */
     private static final int MAX_IDLE_SECONDS = 120;
 
+    /** Bubblewrap starts a copy of itself, which starts Java. */
+    private static final int MAX_DESCENDANTS = 2;
+
     private final Process process;
     private final DataOutputStream requests;
     private final DataInputStream replies;
@@ -106,10 +109,10 @@ final class SubmissionProcess implements AutoCloseable {
                 Duration used = processorTime();
                 idleSeconds = isBusy && used.equals(usedBefore) ? idleSeconds + 1 : 0;
                 usedBefore = used;
-                if (isBusy
-                        && (idleSeconds > MAX_IDLE_SECONDS
-                                || used.minus(processorTimeAtRequest).compareTo(MAX_PROCESSOR_TIME) > 0)) {
-                    process.destroyForcibly();
+                boolean isOverdue = idleSeconds > MAX_IDLE_SECONDS
+                        || used.minus(processorTimeAtRequest).compareTo(MAX_PROCESSOR_TIME) > 0;
+                if ((isBusy && isOverdue) || process.descendants().count() > MAX_DESCENDANTS) {
+                    close();
                 }
             }
         } catch (InterruptedException e) {
@@ -119,7 +122,6 @@ final class SubmissionProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        Sandbox.end(process);
     }
 }
