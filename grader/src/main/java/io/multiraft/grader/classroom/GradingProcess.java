@@ -53,14 +53,20 @@ final class GradingProcess {
     Outcome grade(String lab, Path sources, String name, Settings settings) {
         try {
             Path reportFile = Files.createTempFile("lab-report-", ".json");
+            // all users of a machine can read the arguments of a process, but only its owner can read a temporary file
+            Path seedOption = Files.createTempFile("lab-seed-", ".txt");
             try {
+                Files.writeString(seedOption, "--seed " + settings.seed());
                 List<String> command = new ArrayList<>(command(lab, name, settings, reportFile));
+                command.add("@" + seedOption.toAbsolutePath());
                 if (settings.isolated()) {
-                    command.add("--isolated");
+                    // the limit of this process must be reached first
+                    command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
                 }
                 return run(command, sources, reportFile);
             } finally {
                 Files.deleteIfExists(reportFile);
+                Files.deleteIfExists(seedOption);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -83,8 +89,6 @@ final class GradingProcess {
                 lab,
                 "--impl",
                 "./" + name,
-                "--seed",
-                Long.toString(settings.seed()),
                 "--brief",
                 "--jobs",
                 "1",

@@ -91,6 +91,7 @@ final class ClassGradeCommand implements Callable<Integer> {
         List<TestCase> tests = ClassOptions.testsOf(lab);
         List<Submission> all = Submission.in(submissions);
         Settings settings = options.settings(lab, GraderVersion.of(tests));
+        options.checkSandbox(settings, spec.commandLine().getErr());
         int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;
         ClassGrading.Plan plan = new ClassGrading.Plan(settings, Part.parse(part), threads, acceptsChangedCode);
         total = plan.part().of(all).size();

@@ -3,7 +3,9 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.run.Sandbox;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +48,9 @@ final class ClassGradingOptions {
             description = "Whether to run the code in separate processes, like the option --isolated of ./lab grade."
                     + " Default: yes. --no-isolated takes about half as long, but trusts the code.")
     private Boolean isolated;
+
+    @Option(names = "--require-sandbox", description = "Refuse to grade if bubblewrap does not work.")
+    private boolean requiresSandbox;
 
     @Option(
             names = "--time-limit",
@@ -97,5 +102,20 @@ final class ClassGradingOptions {
             throw new IllegalArgumentException("--time-limit must be positive");
         }
         return Duration.ofMinutes(timeLimitMinutes);
+    }
+
+    /**
+     * Prints a warning if isolated code is going to run without a sandbox.
+     *
+     * @throws IllegalArgumentException if a sandbox is required, but would not be used
+     */
+    void checkSandbox(Settings settings, PrintWriter err) {
+        if (settings.isolated()) {
+            Sandbox.create(requiresSandbox ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
+                    .warning()
+                    .ifPresent(warning -> err.println("lab: " + warning));
+        } else if (requiresSandbox) {
+            throw new IllegalArgumentException("--require-sandbox needs --isolated");
+        }
     }
 }

@@ -60,6 +60,7 @@ final class ClassRegradeCommand implements Callable<Integer> {
                         + chosenLab + Names.suggestion(submission, results.submissionNames(chosenLab).stream())));
         Settings settings = gradingOptions.settings(
                 new Settings(earlier.seed(), earlier.isolated(), earlier.schedules(), GraderVersion.of(tests)));
+        gradingOptions.checkSandbox(settings, spec.commandLine().getErr());
         SubmissionResult result = new ClassGrading(LabHome.path(), results, tests, gradingOptions.timeLimit())
                 .regrade(submission, why, settings);
         PrintWriter out = spec.commandLine().getOut();
