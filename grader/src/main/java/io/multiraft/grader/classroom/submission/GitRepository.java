@@ -11,7 +11,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,6 +30,9 @@ final class GitRepository {
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
+    /** A small repository can contain billions of empty folders, for which Git produces no output. */
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
+
     private GitRepository() {}
 
     /** Whether {@code folder} contains the data of a Git repository, as {@code .git} does. */
@@ -38,13 +44,19 @@ final class GitRepository {
 
     /** Adds the source files in the last commit of the current branch to {@code sources}. */
     static void readLastCommit(Path repository, SourceFiles sources) throws RejectedSubmissionException {
+        readLastCommit(repository, sources, TIME_LIMIT);
+    }
+
+    /** Does the same with another time limit. */
+    static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
+            throws RejectedSubmissionException {
         try {
             requireNoOther(repository);
             Path temporary = Files.createTempDirectory("lab-git-");
             try {
                 copyBranches(repository, temporary);
                 FileAccess.write(temporary.resolve("config"), configuration(repository));
-                readLastCommit(temporary, repository.resolve("objects"), sources);
+                readArchive(temporary, repository.resolve("objects"), sources, timeLimit);
             } finally {
                 MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
             }
@@ -56,12 +68,19 @@ final class GitRepository {
 
     private static void requireNoOther(Path repository) throws IOException, RejectedSubmissionException {
         try (Stream<Path> files = Files.walk(repository)) {
-            if (files.anyMatch(Files::isSymbolicLink) || Files.exists(repository.resolve("objects/info/alternates"))) {
+            if (files.anyMatch(GitRepository::isLinkOrSpecialFile)
+                    || Files.exists(repository.resolve("objects/info/alternates"))) {
                 throw new RejectedSubmissionException(
                         Reason.UNREADABLE,
-                        "the Git repository refers to files outside of it; create a complete copy with git clone --bare");
+                        "the Git repository contains special files or refers to files outside of it;"
+                                + " create a complete copy with git clone --bare");
             }
         }
+    }
+
+    /** Reading a special file, such as a named pipe, can block forever. */
+    private static boolean isLinkOrSpecialFile(Path path) {
+        return Files.isSymbolicLink(path) || !(Files.isRegularFile(path) || Files.isDirectory(path));
     }
 
     private static void copyBranches(Path repository, Path target) throws IOException {
@@ -89,7 +108,7 @@ final class GitRepository {
                 + (Files.exists(repository.resolve("reftable")) ? "refstorage = reftable\n" : "");
     }
 
-    private static void readLastCommit(Path branches, Path objects, SourceFiles sources)
+    private static void readArchive(Path branches, Path objects, SourceFiles sources, Duration timeLimit)
             throws IOException, RejectedSubmissionException {
         ProcessBuilder builder =
                 new ProcessBuilder("git", "--git-dir=" + branches.toAbsolutePath(), "archive", "--format=tar", "HEAD");
@@ -101,6 +120,8 @@ final class GitRepository {
                 .put("GIT_CONFIG_GLOBAL", branches.resolve("config").toString());
         builder.environment().put("GIT_CONFIG_NOSYSTEM", "1");
         Process git = builder.start();
+        CompletableFuture<?> exit = git.onExit().orTimeout(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+        exit.whenComplete((process, timeout) -> git.toHandle().destroyForcibly());
         try (InputStream archive = new BufferedInputStream(git.getInputStream())) {
             archive.mark(1);
             if (archive.read() < 0) {
@@ -108,6 +129,9 @@ final class GitRepository {
             }
             archive.reset();
             ArchiveReader.readTar(archive, sources);
+            if (exit.isCompletedExceptionally()) {
+                throw new IOException("Git has reached the time limit, so files may be missing");
+            }
         } finally {
             git.destroyForcibly();
         }

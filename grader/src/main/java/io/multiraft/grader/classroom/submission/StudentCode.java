@@ -44,7 +44,8 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             return find(submission, lab, home);
         } catch (UncheckedIOException e) {
             throw e;
-        } catch (RuntimeException e) { // libraries throw many exceptions for archives that were damaged on purpose
+        } catch (RuntimeException | StackOverflowError e) {
+            // libraries throw many exceptions for archives that were damaged on purpose
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission cannot be read: " + e);
         }
     }

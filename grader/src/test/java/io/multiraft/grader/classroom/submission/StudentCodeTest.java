@@ -11,6 +11,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
@@ -256,6 +257,46 @@ class StudentCodeTest {
         Files.delete(repository.resolve("objects/info/alternates"));
         Files.createSymbolicLink(repository.resolve("objects/pack"), otherObjects);
         assertRejected(Reason.UNREADABLE, "refers to files outside of it");
+    }
+
+    @Test
+    void aGitRepositoryWithANamedPipeIsRejected() throws Exception {
+        Path configuration = createRepository("eve").resolve("config");
+        Files.delete(configuration);
+        assertThat(new ProcessBuilder("mkfifo", configuration.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertRejected(Reason.UNREADABLE, "contains special files");
+    }
+
+    @Test
+    void aGitRepositoryWithBillionsOfEmptyFoldersIsRejected() throws Exception {
+        Path repository = createRepository("eve");
+        String script = """
+                tree=$(git mktree </dev/null)
+                for depth in $(seq 12); do tree=$(printf "040000 tree $tree\\t%s\\n" $(seq 10) | git mktree); done
+                git update-ref HEAD $(git -c user.name=a -c user.email=a@example.com commit-tree -m folders $tree)
+                """;
+        assertThat(new ProcessBuilder("sh", "-ec", script)
+                        .directory(repository.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertThatThrownBy(() -> GitRepository.readLastCommit(repository, new SourceFiles(), Duration.ofMillis(200)))
+                .isInstanceOf(RejectedSubmissionException.class);
+    }
+
+    @Test
+    void anArchiveWithDeeplyNestedHeadersIsRejected() throws IOException {
+        byte[] header = new byte[512];
+        new TarArchiveEntry("name", TarConstants.LF_GNUTYPE_LONGNAME).writeEntryHeader(header);
+        try (OutputStream file = Files.newOutputStream(submissions.resolve("eve.tar"))) {
+            for (int i = 0; i < 50_000; i++) {
+                file.write(header);
+            }
+        }
+        assertRejected(Reason.UNREADABLE, "cannot be read");
     }
 
     private static void git(Path folder, String... arguments) throws IOException, InterruptedException {
