@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.load.SourceMethods.OpenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.sim.UntrustedText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,8 +113,8 @@ public final class TextReport {
         }
         String format = "        %-" + placeWidth + "s  %-" + nameWidth + "s  %s";
         for (OpenMethod method : step.openMethods()) {
-            out.println(String.format(format, place(method), method.name(), method.instruction())
-                    .stripTrailing());
+            String line = String.format(format, place(method), method.name(), method.instruction());
+            out.println(UntrustedText.printable(line).stripTrailing());
         }
     }
 

@@ -11,6 +11,7 @@ import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.TooManyEvents;
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
 import io.multiraft.grader.timeline.Timeline;
@@ -257,7 +258,7 @@ final class TestRunner {
                 input,
                 metrics.lastSimulationMicros(),
                 metrics.lastSimulationEvents(),
-                List.copyOf(metrics.transcript()));
+                metrics.transcript().stream().map(UntrustedText::printable).toList());
     }
 
     private static String location(Throwable thrown) {

@@ -10,4 +10,10 @@ package io.multiraft.grader.sim;
  * @param kind what happened, in one word
  * @param detail details such as the content of a message
  */
-public record TraceRecord(long timeMicros, long event, String node, String kind, String detail) {}
+public record TraceRecord(long timeMicros, long event, String node, String kind, String detail) {
+    /** Makes the texts printable, because nodes can choose them. */
+    public TraceRecord {
+        kind = UntrustedText.printable(String.valueOf(kind));
+        detail = UntrustedText.printable(detail);
+    }
+}

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =
-            "breaks-the-xml,ends-the-process,forges-a-reply,forges-the-report,"
-                    + "has-endless-causes,keeps-data-in-failed-classes,keeps-data-in-the-factory,links-to-a-secret,"
+            "breaks-the-xml,ends-the-process,forges-an-open-method,forges-the-report,"
+                    + "has-endless-causes,remembers-the-first-start,keeps-data-in-the-factory,links-to-a-secret,"
                     + "reads-a-file-and-reports-it,starts-a-process";
 
     /** A short test, in which each server starts once. */
@@ -76,7 +76,7 @@ class HostileGradingTest {
         Path xml = folder.resolve("report.xml");
         List<String> arguments = new ArrayList<>(List.of(
                 "grade",
-                TEST,
+                submission.header().getOrDefault("test", TEST),
                 "--impl",
                 repository.toString(),
                 "--json",

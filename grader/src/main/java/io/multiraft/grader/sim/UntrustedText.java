@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.sim;
+
+import java.util.regex.Pattern;
+
+/** Prepares texts that may come from code under test for reports and traces. */
+public final class UntrustedText {
+    private static final int MAX_LENGTH = 4_000;
+    private static final Pattern NOT_PRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private UntrustedText() {}
+
+    /** {@code text} as one line of limited length, which can neither forge other lines nor control a terminal. */
+    public static String printable(String text) {
+        String start = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + " …";
+        return NOT_PRINTABLE.matcher(start).replaceAll(" ");
+    }
+}
