@@ -4,6 +4,8 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.live.LiveReport;
 import io.multiraft.grader.live.LiveRun;
 import io.multiraft.grader.live.LiveSetup;
+import io.multiraft.grader.load.BytecodeScanner;
+import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -57,7 +59,7 @@ final class LiveCommand {
     }
 
     /**
-     * Runs the servers and prints the report. Returns the exit code. All layers are compiled here, so that compile
+     * Runs the servers and prints the report. Returns the exit code. All layers are compiled and examined here, so that
      * errors are printed only once and the server processes start quickly.
      */
     private int run(LiveOptions options, boolean isSharded) {
@@ -76,8 +78,11 @@ final class LiveCommand {
                 LabLauncher.command(),
                 choice,
                 choice.byLabel(layers));
-        LiveReport report = LiveRun.run(
-                isSharded, new Implementations(new LayerCompiler(LabHome.path()).compile(choice, layers)), setup, out);
+        CompiledLayers classes = new LayerCompiler(LabHome.path()).compile(choice, layers);
+        classes.layers().values().stream()
+                .distinct()
+                .forEach(each -> BytecodeScanner.scan(each).requireAllowed());
+        LiveReport report = LiveRun.run(isSharded, new Implementations(classes), setup, out);
         report.print(out);
         options.json().ifPresent(file -> Json.write(file, report));
         return switch (report.verdict()) {

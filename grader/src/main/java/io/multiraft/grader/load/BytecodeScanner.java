@@ -72,7 +72,7 @@ public final class BytecodeScanner {
          *
          * @throws ImplementationException if it must not be run
          */
-        void requireAllowed() {
+        public void requireAllowed() {
             reasonNotRun().ifPresent(reason -> {
                 throw new ImplementationException(ImplementationException.Kind.CODE, reason);
             });
