@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /** Three server processes on this machine. They are killed and their data is deleted when the cluster is closed. */
 final class TemporaryCluster implements AutoCloseable {
     private static final int SERVERS = 3;
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final int POLL_MILLIS = 200;
 
     private final String name;
