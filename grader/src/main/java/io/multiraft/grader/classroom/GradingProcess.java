@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.JavaCommand;
 import io.multiraft.grader.run.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -57,7 +57,8 @@ final class GradingProcess {
             Path seedOption = Files.createTempFile("lab-seed-", ".txt");
             try {
                 Files.writeString(seedOption, "--seed " + settings.seed());
-                List<String> command = new ArrayList<>(command(lab, name, settings, reportFile));
+                List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.cli.Lab");
+                command.addAll(arguments(lab, name, settings, reportFile));
                 command.add("@" + seedOption.toAbsolutePath());
                 if (settings.isolated()) {
                     // the limit of this process must be reached first
@@ -73,18 +74,20 @@ final class GradingProcess {
         }
     }
 
-    /** The submission is named by a relative path, so that the report does not depend on the location of the folder. */
-    private List<String> command(String lab, String name, Settings settings, Path reportFile) {
+    /** A process that judges the runs itself needs the optimising JIT compiler, above all for its fast SHA-256. */
+    private List<String> javaOptions(Settings settings) {
         return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xshare:auto",
+                "-XX:TieredStopAtLevel=" + (settings.isolated() ? 4 : 1),
+                "-XX:FreqInlineSize=100",
+                "-XX:InlineSmallCode=600",
                 "-Xmx1g",
                 "-Dlab.home=" + home,
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.multiraft.grader.cli.Lab",
+                "-Dlab.endsWithParent=true");
+    }
+
+    /** The submission is named by a relative path, so that the report does not depend on the location of the folder. */
+    private static List<String> arguments(String lab, String name, Settings settings, Path reportFile) {
+        return List.of(
                 "grade",
                 lab,
                 "--impl",

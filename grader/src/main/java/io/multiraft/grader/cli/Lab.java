@@ -13,6 +13,7 @@ import io.multiraft.grader.options.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -56,12 +57,19 @@ public final class Lab implements Callable<Integer> {
 
     /** Entry point. */
     public static void main(String[] args) {
+        if (Boolean.getBoolean("lab.endsWithParent")) { // a parent that is killed cannot end its children
+            ProcessHandle.current().parent().ifPresent(Lab::endWith);
+        }
         try {
             System.exit(run(args));
         } catch (VirtualMachineError e) { // otherwise, the exit code would say that points were lost
             System.err.println("lab: internal error: " + e);
             System.exit(ExitCode.INTERNAL_ERROR);
         }
+    }
+
+    private static void endWith(ProcessHandle parent) {
+        CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
     }
 
     /** Runs the command and returns its exit code. */

@@ -2,13 +2,17 @@
 package io.multiraft.grader.run;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Composes the command lines with which the grader starts its own classes in other processes. */
 public final class JavaCommand {
     private static final int FIRST_JAVA_THAT_WARNS_OF_UNSAFE = 24;
+
+    private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
 
     private JavaCommand() {}
 
@@ -19,17 +23,30 @@ public final class JavaCommand {
      * @param options options of the JVM; later ones override earlier ones
      */
     public static List<String> of(List<String> options, String mainClass) {
-        List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC", "-Xlog:disable"));
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option ->
-                        option.startsWith("-XX:SharedArchiveFile=") || option.endsWith("UseTransparentHugePages"))
-                .forEach(command::add);
+        List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC"));
+        command.addAll(archiveOptions());
         if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_UNSAFE) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
         command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         return command;
+    }
+
+    /** The archive of classes with which the launcher has started this process, if there is one. */
+    static Optional<Path> archive() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith(ARCHIVE_OPTION))
+                .map(option -> Path.of(option.substring(ARCHIVE_OPTION.length())))
+                .filter(Files::exists)
+                .findFirst();
+    }
+
+    /** The options for using the {@link #archive}. Java ignores it without a warning if it does not fit. */
+    static List<String> archiveOptions() {
+        return archive()
+                .map(file -> List.of(ARCHIVE_OPTION + file, "-Xlog:disable"))
+                .orElse(List.of());
     }
 
     /** The program {@code java} that runs this process. */

@@ -184,6 +184,7 @@ public final class Sandbox {
                                     configurationOf(java),
                                     classPath.stream(),
                                     libraries(classPath),
+                                    JavaCommand.archive().stream(),
                                     readable.stream())
                             .flatMap(paths -> paths)
                             .distinct()
@@ -193,7 +194,8 @@ public final class Sandbox {
         if (Files.isExecutable(Path.of("/bin/sh"))) {
             command.addAll(List.of("/bin/sh", "-c", limits, "sh"));
         }
-        command.add(java.resolve("bin/java").toString());
+        command.add(JavaCommand.executable());
+        command.addAll(JavaCommand.archiveOptions());
         command.addAll(options);
         command.addAll(List.of(
                 "-cp",
