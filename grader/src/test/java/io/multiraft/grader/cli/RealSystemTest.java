@@ -148,6 +148,9 @@ class RealSystemTest {
                 "--impl",
                 "reference"));
         assertThat(report.get("errors").asLong()).isZero();
+        assertThat(outputOf("bench", "put", "--seconds=1", "--warm-up=0", "--timeout=60", "--stages", "--data", data))
+                .containsPattern("clients +count +p50 ms")
+                .containsPattern("(kv|shard) \\S+ \\(.+\\) +count");
     }
 
     @Test
@@ -190,6 +193,7 @@ class RealSystemTest {
         assertThat(errorOf(2, "kv", "get")).contains("Missing required parameter: 'KEY'");
         assertThat(errorOf(2, "server", "kv", "--id", "1")).contains("--peers", "--data");
         assertThat(errorOf(2, "server")).contains("config, kv or shard is missing");
+        assertThat(errorOf(2, "bench", "put", "--against", "etcd", "--stages")).contains("starts its own servers");
         assertThat(errorOf(2, "bench", "put", "--clients", "0")).contains("must be positive");
         assertThat(errorOf(
                         1, "kv", "get", "a", "--timeout", "1", "--servers", addresses(servers), "--impl", "reference"))
