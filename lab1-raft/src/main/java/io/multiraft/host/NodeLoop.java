@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>{@link #runBatch}: the node handles a batch of queued events, then the timers that were due when the batch
- *       began.
+ *       began or have no delay.
  *   <li>{@link #finishBatch}: if there are durable writes, calls marked {@code beforeFsync} are sent before the commit.
  *       The commit is then a separate task, because Netty writes to the socket only when the current task ends.
  *   <li>{@link #commitAndRelease}: if there are durable writes, or if relaxed ones are too many or too old, all writes
@@ -190,7 +190,8 @@ final class NodeLoop {
     }
 
     /**
-     * Fires the timers that were due when the batch began. A timer that became due while the node was busy must wait
+     * Fires the timers that were due when the batch began, and those without a delay.
+     * Another timer that became due while the node was busy must wait
      * until the events queued in the meantime are handled: otherwise a follower that needs long to append entries would
      * start an election although heartbeats are already in its queue.
      */

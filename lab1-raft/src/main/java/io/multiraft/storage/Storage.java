@@ -13,8 +13,8 @@ public interface Storage extends StorageReader {
     void write(Durability durability, WriteBatch batch);
 
     /**
-     * A consistent view of the current content; the caller must close it. The cost of creating a view does not depend
-     * on the size of the content.
+     * A consistent view of the current content; the caller must close it. Creating a view does not copy the records
+     * on disk.
      */
     StorageView view();
 }

@@ -7,14 +7,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/** Runs the work of the storage for which the event loop should not wait. */
-final class Background {
-    static final Executor THREADS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+/** Runs the work of the storage for which the event loop should not wait. Tests can choose when it happens. */
+record Background(Executor flushes, Executor preallocations) {
+    private static final Executor POOL = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
             .setNameFormat("storage %d")
             .setDaemon(true)
             .build());
 
-    private Background() {}
+    static final Background THREADS = new Background(POOL, POOL);
 
     /** Waits until {@code task} has ended, and throws its exception if it has failed. */
     static void await(CompletableFuture<?> task) {

@@ -126,7 +126,7 @@ final class LevelDbFileChecker {
     }
 
     private List<byte[]> readLog(Path path, boolean mayBeTorn) throws IOException, DataDirectoryException {
-        LogFile.Content content = LogFile.read(path);
+        LogFile.Content content = LogFile.readMemoryMapped(path);
         if (content.tail() == LogFile.Tail.TORN && mayBeTorn) {
             tornLogs.put(path, content);
         } else if (content.tail() != LogFile.Tail.CLEAN) {

@@ -10,6 +10,7 @@ import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,10 +73,13 @@ public final class LevelDbStorage implements DurableStorage {
     private final LevelDb db;
     private final WriteAheadLog log;
     private final Limits limits;
-    private final Executor flushExecutor;
+    private final Background background;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
 
     private Memtable memtable;
+
+    /** Cursors that read the memtable itself. Most are closed before the next write, and never need a copy. */
+    private final List<MergingCursor> cursorsOnMemtable = new ArrayList<>();
 
     /**
      * The previous memtable. It stays after its flush, as a cache for records such as client sessions: LevelDB blocks
@@ -95,13 +99,13 @@ public final class LevelDbStorage implements DurableStorage {
             WriteAheadLog log,
             Memtable recovered,
             Limits limits,
-            Executor flushExecutor) {
+            Background background) {
         this.directory = directory;
         this.db = db;
         this.log = log;
         this.memtable = recovered;
         this.limits = limits;
-        this.flushExecutor = flushExecutor;
+        this.background = background;
         loadKeyspaceNumbers();
         startFlush();
     }
@@ -128,11 +132,11 @@ public final class LevelDbStorage implements DurableStorage {
             Consumer<String> warnings,
             DBFactory factory,
             Limits limits,
-            Executor flushExecutor)
+            Background background)
             throws DataDirectoryException {
         DataDirectory directory = DataDirectory.open(path, identity);
         try {
-            return open(directory, warnings, factory, limits, flushExecutor);
+            return open(directory, warnings, factory, limits, background);
         } catch (IOException | StorageException e) {
             directory.close();
             throw directory.unusable("cannot be opened: " + e.getMessage(), e);
@@ -143,20 +147,16 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private static LevelDbStorage open(
-            DataDirectory directory,
-            Consumer<String> warnings,
-            DBFactory factory,
-            Limits limits,
-            Executor flushExecutor)
+            DataDirectory directory, Consumer<String> warnings, DBFactory factory, Limits limits, Background background)
             throws IOException, DataDirectoryException {
         WriteAheadLogRecovery recovery = WriteAheadLogRecovery.read(directory, warnings);
         LevelDb db = openDatabase(directory, warnings, factory);
         try {
             Memtable memtable =
                     recovery.replay(db.get(MemtableFlush.CHECKPOINT_KEY).map(number -> Keys.toLong(number, 0)));
-            WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes());
+            WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes(), background.preallocations());
             try {
-                return new LevelDbStorage(directory, db, log, memtable, limits, flushExecutor);
+                return new LevelDbStorage(directory, db, log, memtable, limits, background);
             } catch (RuntimeException e) {
                 log.close();
                 throw e;
@@ -180,13 +180,18 @@ public final class LevelDbStorage implements DurableStorage {
                 compatibleFactory, directory.databasePath(), state == LevelDbFileChecker.DatabaseState.ABSENT);
     }
 
-    private static WriteAheadLog startLog(DataDirectory directory, WriteAheadLogRecovery recovery, int segmentBytes)
+    private static WriteAheadLog startLog(
+            DataDirectory directory, WriteAheadLogRecovery recovery, int segmentBytes, Executor executor)
             throws IOException {
         recovery.syncLastSegment();
         Files.createDirectories(directory.logPath());
         DataDirectory.sync(directory.path());
         return new WriteAheadLog(
-                directory.logPath(), segmentBytes, recovery.lastSegmentNumber() + 1, recovery.lastRecordEnd());
+                directory.logPath(),
+                segmentBytes,
+                recovery.lastSegmentNumber() + 1,
+                recovery.lastRecordEnd(),
+                executor);
     }
 
     private void loadKeyspaceNumbers() {
@@ -203,6 +208,8 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public void write(Durability durability, WriteBatch batch) {
         db.requireOpen();
+        cursorsOnMemtable.forEach(MergingCursor::copyMemtableIfOpen);
+        cursorsOnMemtable.clear();
         batch.operations().forEach(this::apply);
         hasDurableWrites |= durability == Durability.DURABLE;
     }
@@ -311,7 +318,10 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private Cursor scan(KeyRange range) {
-        return new MergingCursor(memtable.copy(range), immutableMemtable, db.iterate(range), range);
+        MergingCursor cursor = new MergingCursor(memtable, immutableMemtable, db.iterate(range), range);
+        cursorsOnMemtable.removeIf(MergingCursor::isClosed);
+        cursorsOnMemtable.add(cursor);
+        return cursor;
     }
 
     @Override
@@ -331,7 +341,7 @@ public final class LevelDbStorage implements DurableStorage {
     public void commit() {
         db.requireOpen();
         // If LevelDB cannot keep up, writes must wait; otherwise they would use up the memory or the disk.
-        if (flush.isDone() || unflushedBytes() >= 2 * limits.flushBytes()) {
+        if (flush.isDone() || isFlushOverdue()) {
             Background.await(flush);
         }
         if (uncommittedChanges.size() > 0) {
@@ -340,10 +350,14 @@ public final class LevelDbStorage implements DurableStorage {
         loggedBytesSinceFlush += uncommittedChanges.size();
         uncommittedChanges = new ChangeList();
         hasDurableWrites = false;
-        if (flush.isDone() && isFlushDue()) {
+        if (flush.isDone() && isFlushDue() && (log.isNextSegmentReady() || isFlushOverdue())) {
             log.startSegment();
             startFlush();
         }
+    }
+
+    private boolean isFlushOverdue() {
+        return unflushedBytes() >= 2 * limits.flushBytes();
     }
 
     private long unflushedBytes() {
@@ -374,7 +388,7 @@ public final class LevelDbStorage implements DurableStorage {
                     new MemtableFlush(db, directory, limits.batchBytes()).write(flushed, checkpoint);
                     log.removeBefore(checkpoint);
                 },
-                flushExecutor);
+                background.flushes());
     }
 
     /** A flush that is still running ends after its current batch. The next start repeats it. */

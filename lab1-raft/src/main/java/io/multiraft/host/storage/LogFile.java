@@ -56,12 +56,14 @@ final class LogFile {
 
     private final ByteBuffer bytes;
     private final int size;
+    private final boolean wasMemoryMapped;
     private final List<byte[]> records = new ArrayList<>();
     private final ByteArrayOutputStream record = new ByteArrayOutputStream();
     private boolean insideRecord;
     private int lastRecordEnd;
 
-    private LogFile(byte[] content) {
+    private LogFile(byte[] content, boolean wasMemoryMapped) {
+        this.wasMemoryMapped = wasMemoryMapped;
         this.bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         this.size = content.length;
     }
@@ -73,7 +75,15 @@ final class LogFile {
 
     /** Reads and checks the content of a file. */
     static Content read(byte[] content) {
-        return new LogFile(content).read();
+        return new LogFile(content, false).read();
+    }
+
+    /**
+     * Reads and checks a file that LevelDB has written through a memory mapping. If the process was killed, the last
+     * record can be torn at any byte, not only between two sectors.
+     */
+    static Content readMemoryMapped(Path path) throws IOException {
+        return new LogFile(Files.readAllBytes(path), true).read();
     }
 
     /** Removes a torn record from the end of a file. */
@@ -233,7 +243,7 @@ final class LogFile {
                 return true;
             }
         }
-        return end > size;
+        return end > size || (wasMemoryMapped && isZero(end - 1, size));
     }
 
     /** Whether the header at {@code offset} spans two sectors, of which one was never written. */

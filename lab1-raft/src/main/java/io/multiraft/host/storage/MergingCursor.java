@@ -9,14 +9,26 @@ import java.util.Optional;
 /** A cursor over a range of one keyspace, whose records are in two memtables and in LevelDB. */
 final class MergingCursor implements Cursor {
     private final LevelDb.RangeIterator stored;
-    private final RecordIterator merged;
+    private final MergingIterator merged;
+    private boolean closed;
     private Optional<RecordIterator.PhysicalRecord> nextRecord;
 
-    /** The memtables must not change any more. {@code stored} is closed together with the cursor. */
+    /** Creates a cursor. {@code stored} is closed together with the cursor. */
     MergingCursor(Memtable newer, Memtable older, LevelDb.RangeIterator stored, KeyRange range) {
         this.stored = stored;
         this.merged = new MergingIterator(newer, new MergingIterator(older, stored, range), range);
         this.nextRecord = merged.next();
+    }
+
+    /** Must be called before the newer memtable changes, because the cursor must not see later writes. */
+    void copyMemtableIfOpen() {
+        if (!closed) {
+            merged.copyMemtable();
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     @Override
@@ -35,6 +47,7 @@ final class MergingCursor implements Cursor {
 
     @Override
     public void close() {
+        closed = true;
         stored.close();
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Applies the changes of a memtable to older records. */
 final class MergingIterator implements RecordIterator {
-    private final Memtable memtable;
+    private Memtable memtable;
     private final RecordIterator older;
     private final KeyRange range;
 
@@ -17,13 +17,18 @@ final class MergingIterator implements RecordIterator {
     /** The next older record that is not in a deleted range. */
     private Optional<PhysicalRecord> olderRecord;
 
-    /** Creates an iterator over {@code range}, like {@code older}. The memtable must not change any more. */
+    /** Creates an iterator over {@code range}, like {@code older}. */
     MergingIterator(Memtable memtable, RecordIterator older, KeyRange range) {
         this.memtable = memtable;
         this.older = older;
         this.range = range;
         this.entry = memtable.entries().ceilingEntry(range.first());
         this.olderRecord = nextOlderRecord();
+    }
+
+    /** Continues with a copy of the memtable, so that the original can change. */
+    void copyMemtable() {
+        memtable = memtable.copy(range);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ final class WriteAheadLog implements AutoCloseable {
 
     private final Path folder;
     private final int segmentBytes;
+    private final Executor executor;
     private Segment segment;
 
     /** Fills the next file with zeros in the background, because this takes as long as many commits. */
@@ -104,11 +106,14 @@ final class WriteAheadLog implements AutoCloseable {
      * @param segmentBytes size of a segment, unless a single record needs more
      * @param number number of the new segment
      * @param previousSegmentEnd offset at which the last record of the previous segment ends, or 0 if there is none
+     * @param executor preallocates files
      */
-    WriteAheadLog(Path folder, int segmentBytes, long number, int previousSegmentEnd) throws IOException {
+    WriteAheadLog(Path folder, int segmentBytes, long number, int previousSegmentEnd, Executor executor)
+            throws IOException {
+        this.executor = executor;
         this.folder = folder;
         this.segmentBytes = segmentBytes;
-        preallocate(number, segmentBytes);
+        preallocate(number);
         this.segment = createSegment(new Header(number, segmentBytes, previousSegmentEnd));
     }
 
@@ -148,6 +153,11 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    /** Whether {@link #startSegment} can run without waiting for the preallocation of the file. */
+    synchronized boolean isNextSegmentReady() {
+        return preallocation.isDone();
+    }
+
     /** Appends further records to a new segment. */
     synchronized void startSegment() {
         requireOpen();
@@ -166,23 +176,21 @@ final class WriteAheadLog implements AutoCloseable {
 
     private void startNextSegment(int minBytes) throws IOException {
         Background.await(preallocation);
-        if (minBytes > segmentBytes) {
-            preallocate(segmentNumber() + 1, minBytes);
-        }
+
         Segment next = createSegment(new Header(segmentNumber() + 1, Math.max(segmentBytes, minBytes), segment.end()));
         segment.file().close();
         segment = next;
     }
 
-    /** Creates the next file with {@code size} zeros. */
-    private void preallocate(long number, int size) {
+    /** Creates the next file and fills it with zeros. */
+    private void preallocate(long number) {
         try (FileChannel file = FileChannel.open(
                 nextFile(number),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE)) {
-            for (int position = 0; position < size; position += ZEROS.capacity()) {
-                write(file, ZEROS.slice(0, Math.min(ZEROS.capacity(), size - position)), position);
+            for (int position = 0; position < segmentBytes; position += ZEROS.capacity()) {
+                write(file, ZEROS.slice(0, Math.min(ZEROS.capacity(), segmentBytes - position)), position);
                 file.force(false);
             }
         } catch (IOException e) {
@@ -196,13 +204,14 @@ final class WriteAheadLog implements AutoCloseable {
         Path temporary = nextFile(header.number());
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
             write(file, encodedHeader, 0);
+            write(file, ByteBuffer.allocate(header.size() - segmentBytes), segmentBytes); // for a very large record
+
             file.force(false);
         }
         Path path = folder.resolve(fileName(header.number()));
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
         DataDirectory.sync(folder);
-        preallocation =
-                CompletableFuture.runAsync(() -> preallocate(header.number() + 1, segmentBytes), Background.THREADS);
+        preallocation = CompletableFuture.runAsync(() -> preallocate(header.number() + 1), executor);
         return new Segment(FileChannel.open(path, StandardOpenOption.WRITE), header, encodedHeader.limit());
     }
 

@@ -135,6 +135,17 @@ class DataDirectoryTest {
     }
 
     @Test
+    void aBatchThatWasPartlyCopiedIntoLevelDbsLogLosesNoData() throws Exception {
+        createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
+        Path log = lastDatabaseFile(".log");
+        byte[] bytes = Files.readAllBytes(log);
+        Arrays.fill(bytes, usedBytes(bytes) - 10, bytes.length, (byte) 0);
+        Files.write(log, bytes);
+
+        assertRecordCount(MANY_RECORDS);
+    }
+
+    @Test
     void aGapBetweenLevelDbAndTheWriteAheadLogIsRefused() throws Exception {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         Path log = lastDatabaseFile(".log");
@@ -212,10 +223,10 @@ class DataDirectoryTest {
     void aLeftoverOldSegmentIsIgnoredUnlessTheNextOneContradictsIt() throws Exception {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         assertThat(segments().get(0).getFileName().toString()).isGreaterThan("0000000002.log");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0).close();
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Runnable::run).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77, Runnable::run).close();
         assertRefused("is corrupt: log/0000000001.log ends at byte 23 instead of 77");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Runnable::run).close();
         Files.delete(folder.resolve("log/0000000002.log"));
         assertRecordCount(MANY_RECORDS);
         open().close();
@@ -305,7 +316,7 @@ class DataDirectoryTest {
                 warnings::add,
                 LevelDb.chooseFactory(warnings::add),
                 new LevelDbStorage.Limits(segmentBytes, 3L * segmentBytes),
-                Runnable::run);
+                new Background(Runnable::run, Runnable::run));
     }
 
     private static void fillAndClose(LevelDbStorage storage, int records) {
@@ -326,10 +337,8 @@ class DataDirectoryTest {
             storage.write(Durability.DURABLE, WriteBatch.put("data", Keys.ofLong(i), value));
             storage.commit();
         }
-        copy(used.resolve("db"), folder.resolve("db"));
-        storage.close(); // only waits until the next file of the log is prepared
-        copy(used.resolve("log"), folder.resolve("log"));
-        Files.copy(used.resolve("FORMAT"), folder.resolve("FORMAT"));
+        copy(used, folder);
+        storage.close();
     }
 
     private static void copy(Path from, Path to) throws IOException {
@@ -368,12 +377,12 @@ class DataDirectoryTest {
         assertThat(contentHashes()).isEqualTo(before);
     }
 
-    /** Hashes of all files with data. The lock and the preallocated file of the log change while a directory is in use. */
+    /** Hashes of all files except the lock, which contains the id of the last process. */
     private Map<Path, String> contentHashes() throws IOException {
         Map<Path, String> content = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
             files.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().matches("LOCK|\\d+\\.next"))
+                    .filter(file -> !file.getFileName().toString().equals("LOCK"))
                     .forEach(file -> {
                         try {
                             content.put(file, Arrays.hashCode(Files.readAllBytes(file)) + "");

@@ -86,7 +86,7 @@ class LevelDbModelTest {
                     warning -> {},
                     isNative ? JniDBFactory.factory : Iq80DBFactory.factory,
                     LIMITS,
-                    pendingFlushes::add);
+                    new Background(pendingFlushes::add, Runnable::run));
         }
 
         void finishFlush() {
@@ -120,8 +120,11 @@ class LevelDbModelTest {
         }
 
         void write(WriteBatch batch) {
+            Cursor openedBefore = tested.scan("x");
+            List<StoredRecord> before = records(model.scan("x"));
             tested.write(Durability.RELAXED, batch);
             model.write(Durability.RELAXED, batch);
+            assertThat(records(openedBefore)).isEqualTo(before);
         }
 
         void commit() {

@@ -334,7 +334,7 @@ class LevelDbStorageTest {
                 warning -> {},
                 LevelDb.chooseFactory(warning -> {}),
                 limits,
-                flushExecutor);
+                new Background(flushExecutor, Runnable::run));
     }
 
     private static void fill(LevelDbStorage storage, long from, long to) {
