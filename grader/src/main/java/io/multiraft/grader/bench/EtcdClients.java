@@ -37,8 +37,9 @@ record EtcdClients(ManagedChannel channel, Duration timeout) implements LoadClie
 
     /** Starts etcd with its default settings in {@code cluster}, and connects to it. */
     static LoadClients start(TemporaryCluster cluster, Duration timeout) {
-        List<String> addresses = TemporaryCluster.freeAddresses();
-        List<String> peers = TemporaryCluster.freeAddresses();
+        List<List<String>> free = TemporaryCluster.freeAddresses(2);
+        List<String> addresses = free.get(0);
+        List<String> peers = free.get(1);
         String members = peers.stream().map(peer -> peer + "=http://" + peer).collect(Collectors.joining(","));
         cluster.start((index, data) -> List.of(
                 "etcd",

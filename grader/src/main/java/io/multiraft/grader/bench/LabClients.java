@@ -43,7 +43,7 @@ record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements 
 
     /** Starts the servers of lab 2 in {@code cluster}, and then the clients. */
     static LabClients start(TemporaryCluster cluster, LayerOptions layers, int count, Duration timeout) {
-        String peers = String.join(",", TemporaryCluster.freeAddresses());
+        String peers = String.join(",", TemporaryCluster.freeAddresses(1).get(0));
         ImplementationChoice choice = layers.runnableChoice(ProcessLayers.KV_SERVER, notice -> {});
         cluster.start((index, data) -> List.of(
                 LabHome.path().resolve("lab").toString(),

@@ -41,7 +41,7 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
             throws IOException {
         Path jar = build(profile);
         String qualifiedName = "io.multiraft.bench." + className;
-        List<String> addresses = TemporaryCluster.freeAddresses();
+        List<String> addresses = TemporaryCluster.freeAddresses(1).get(0);
         String members = String.join(",", addresses);
         List<String> java = new ArrayList<>(List.of(JavaCommand.executable()));
         java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // as for the servers of the labs

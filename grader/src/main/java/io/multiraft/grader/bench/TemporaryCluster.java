@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.bench;
 
+import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -37,11 +38,13 @@ final class TemporaryCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
-    /** An address with a free port for each server. */
-    static List<String> freeAddresses() {
-        return LocalCluster.freePorts(SERVERS).stream()
-                .map(port -> "127.0.0.1:" + port)
-                .toList();
+    /** {@code count} lists of addresses, each with a free port for every server. */
+    static List<List<String>> freeAddresses(int count) {
+        return Lists.partition(
+                LocalCluster.freePorts(count * SERVERS).stream()
+                        .map(port -> "127.0.0.1:" + port)
+                        .toList(),
+                SERVERS);
     }
 
     /** Starts the servers. {@code command} is given the index of a server, from 0, and its data directory. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.base.Throwables;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -41,6 +42,8 @@ final class TrainingRun {
             Lab.commandLine();
             grade(reference);
             useCluster(reference, Path.of(args[0]));
+        } catch (RuntimeException e) {
+            System.err.println(Throwables.getStackTraceAsString(e));
         } finally {
             Runtime.getRuntime().halt(ExitCode.OK);
         }
