@@ -271,6 +271,11 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             case REPEAT_REQUEST -> repeatRequest(step);
             case WAIT -> waitFor(WAITS[step.amount() % WAITS.length]);
             case CHANGE_LEADER -> changeLeader(step);
+            case ELECT_LAGGING_SERVER ->
+                group.servers().stream()
+                        .filter(Server::isLagging)
+                        .findFirst()
+                        .ifPresent(server -> electLaggingServer(server, step));
             case DELAY_COMMITS -> delayCommits();
             case LAG -> lag(step);
             case RESTART -> restart(step);
@@ -532,11 +537,14 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private void repeatRequest(ScriptedStep<ShardStep> step) {
         if (!sentRequests.isEmpty()) {
-            SentRequest sent = choose(sentRequests, step.amount());
-            record("An earlier request arrives again:");
-            send(sent.sender(), choose(group.servers(), step.choice()), sent.request());
-            run(2 * MILLI);
+            repeat(choose(sentRequests, step.amount()), choose(group.servers(), step.choice()));
         }
+    }
+
+    private void repeat(SentRequest sent, Server server) {
+        record("An earlier request arrives again:");
+        send(sent.sender(), server, sent.request());
+        run(2 * MILLI);
     }
 
     private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
@@ -681,6 +689,27 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 + (previousKnows ? "." : ". The previous leader does not know this yet."));
         group.changeLeader(next, kept, previousKnows);
         run(MILLI);
+    }
+
+    /**
+     * A new leader has all committed entries, but it need not have applied them. So it can propose commands because of
+     * an outdated state, and the group must check them again when it executes them.
+     */
+    private void electLaggingServer(Server server, ScriptedStep<ShardStep> step) {
+        record(server.address() + " becomes the leader of group 1, but does not apply its log yet.");
+        group.changeLeader(server, group.log().lastIndex(), true);
+        group.setLagging(server, true);
+        run(MILLI);
+        sentRequests.stream()
+                .filter(sent -> sent.request() instanceof DeleteRequest)
+                .distinct()
+                .forEach(sent -> repeat(sent, server));
+        if (step.amount() % 2 == 0) {
+            waitFor(WAITS[POLL_WAIT]);
+        }
+        record(server.address() + " applies all missing entries.");
+        group.setLagging(server, false);
+        run(2 * MILLI);
     }
 
     private void delayCommits() {

@@ -27,6 +27,8 @@ public enum ShardStep {
     WAIT,
     /** Another server becomes the leader of the group. */
     CHANGE_LEADER,
+    /** A server that lags becomes the leader. Earlier Delete requests arrive again before it has applied its log. */
+    ELECT_LAGGING_SERVER,
     /** New entries are not committed for some time. */
     DELAY_COMMITS,
     /** A server applies no entries for some time. */

@@ -37,7 +37,12 @@ public enum ShardTestProfile {
     GARBAGE(Stream.of(
                     commandsAndFaults(),
                     migration(),
-                    List.of(ShardStep.DELETE, ShardStep.DELETE, ShardStep.DELETE, ShardStep.REPEAT_REQUEST))
+                    List.of(
+                            ShardStep.DELETE,
+                            ShardStep.DELETE,
+                            ShardStep.DELETE,
+                            ShardStep.REPEAT_REQUEST,
+                            ShardStep.ELECT_LAGGING_SERVER))
             .flatMap(List::stream)
             .toArray(ShardStep[]::new));
 
@@ -46,6 +51,7 @@ public enum ShardTestProfile {
     private static final int LATE_CONFIG_PERMILLE = 150;
     private static final int MOVE_PERMILLE = 150;
     private static final int ROUND_TRIP_PERMILLE = 30;
+    private static final int LAGGING_LEADER_PERMILLE = 200;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
     private final List<ShardStep> kinds;
@@ -131,6 +137,9 @@ public enum ShardTestProfile {
                 draw(steps, random, kinds.get(random.nextInt(kinds.size())));
             }
         }
+        if (hasDeletion() && random.chancePermille(LAGGING_LEADER_PERMILLE)) {
+            addMovesWhileNextLeaderLags(steps, random);
+        }
         return steps;
     }
 
@@ -205,6 +214,29 @@ public enum ShardTestProfile {
         steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
         steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 0, 0, 2)); // group 3 refuses again
         steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 1, 0, 0)); // group 2 deletes its copy
+    }
+
+    /**
+     * Group 1 loses a bucket, gains it, and loses it again. A server lags from the first loss on, and becomes the
+     * leader before the next owner has pulled the second frozen copy.
+     */
+    private static void addMovesWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+        int bucket = random.nextInt(CHOICES);
+        addJoins(steps, random);
+        addGainAndLoss(steps, random, bucket);
+        draw(steps, random, ShardStep.LAG);
+        addTransfers(steps, random);
+        addGainAndLoss(steps, random, bucket);
+        draw(steps, random, ShardStep.ELECT_LAGGING_SERVER);
+    }
+
+    /** Group 1 receives a bucket, executes a command on it, and freezes it for one of the neighbours. */
+    private static void addGainAndLoss(List<ScriptedStep<ShardStep>> steps, SimRandom random, int bucket) {
+        steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 0, 2, bucket));
+        addTransfers(steps, random);
+        draw(steps, random, bucket, ShardStep.COMMAND);
+        steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 1 + random.nextInt(2), 2, bucket));
+        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
     }
 
     /** The missing groups join. */
