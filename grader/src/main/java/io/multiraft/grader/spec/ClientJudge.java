@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Compares the client under test, {@code c1}, with {@link ClientSpecification}: each request that it sends, each result
@@ -40,6 +41,9 @@ final class ClientJudge implements Observer {
 
     /** What must happen immediately may take this long. */
     private static final long IMMEDIATELY = 20 * MILLI;
+
+    /** A client of lab 4 must have queried the configuration after this many timeouts in a row. */
+    private static final int MAX_TIMEOUTS_WITHOUT_QUERY = 4;
 
     /** A client may give up this much before or after its deadline. */
     private static final long DEADLINE_TOLERANCE = 500 * MILLI;
@@ -133,6 +137,7 @@ final class ClientJudge implements Observer {
         checkPace(command, attempt);
         command.attempts().add(attempt);
         checkAllServersAreTried(command);
+        checkConfigIsQueried(command);
         lastActivity = simulation.nowMicros();
         expectedServer = expectedServer.filter(server -> !server.equals(attempt.server()));
     }
@@ -287,6 +292,24 @@ final class ClientJudge implements Observer {
                 Property.LIVENESS,
                 () -> "No server has replied to the last " + window + " attempts of " + command.name()
                         + ", but c1 has tried only " + tried + " of the " + servers.size() + " servers");
+    }
+
+    /** 4A: if a group does not reply, the client queries the configuration, because the group may have left. */
+    private void checkConfigIsQueried(ClientCommand command) {
+        List<Attempt> attempts = command.attempts();
+        int first = attempts.size() - 1 - MAX_TIMEOUTS_WITHOUT_QUERY;
+        boolean haveTimedOut = first >= 0
+                && IntStream.range(first, attempts.size() - 1)
+                        .allMatch(i -> attempts.get(i).reply().isEmpty()
+                                && attempts.get(i + 1).sentMicros()
+                                                - attempts.get(i).sentMicros()
+                                        >= attemptTimeout);
+        Violation.unless(
+                !haveTimedOut
+                        || !directory.hasOmittedQuerySince(attempts.get(first).sentMicros()),
+                Property.LIVENESS,
+                () -> "c1 got no reply to " + MAX_TIMEOUTS_WITHOUT_QUERY + " consecutive attempts of " + command.name()
+                        + ", but has not queried the configuration meanwhile. The group may have left");
     }
 
     // ==== Replies and results ========================================================================================

@@ -61,6 +61,9 @@ final class RoutedGroups implements ServerDirectory {
     private SortedMap<Long, List<Address>> groups = GROUPS;
     private boolean configServersAreDown;
 
+    /** When the last query of the client ended; {@code Long.MAX_VALUE} while one is in progress. */
+    private long lastQueryEndMicros;
+
     RoutedGroups(ShardClientFactory factory, Simulation simulation, SimRandom random) {
         this.factory = factory;
         this.simulation = simulation;
@@ -147,6 +150,11 @@ final class RoutedGroups implements ServerDirectory {
     @Override
     public long countConfigsSince(long micros) {
         return received.stream().filter(each -> each.micros() >= micros).count();
+    }
+
+    @Override
+    public boolean hasOmittedQuerySince(long micros) {
+        return lastQueryEndMicros < micros;
     }
 
     @Override
@@ -253,6 +261,7 @@ final class RoutedGroups implements ServerDirectory {
 
         private void sendNext() {
             if (!queue.isEmpty()) {
+                lastQueryEndMicros = Long.MAX_VALUE;
                 long sentMicros = context.nowMicros();
                 context.setTimer(TIMER, QUERY_TIME, () -> complete(queue.element(), sentMicros));
             }
@@ -265,6 +274,7 @@ final class RoutedGroups implements ServerDirectory {
                 return;
             }
             queue.remove();
+            lastQueryEndMicros = simulation.nowMicros();
             sendNext();
             query.onResult()
                     .accept(

@@ -45,6 +45,9 @@ interface ServerDirectory {
     /** How many newer configurations the client has received since {@code micros}. */
     long countConfigsSince(long micros);
 
+    /** Whether the client uses configurations, but has had no query in progress since {@code micros}. */
+    boolean hasOmittedQuerySince(long micros);
+
     /** Whether the client may wait after the reply {@code WRONG_GROUP}, because it cannot get a newer configuration. */
     boolean areConfigServersDown();
 
@@ -104,6 +107,11 @@ interface ServerDirectory {
         @Override
         public long countConfigsSince(long micros) {
             return 0;
+        }
+
+        @Override
+        public boolean hasOmittedQuerySince(long micros) {
+            return false;
         }
 
         @Override
