@@ -26,7 +26,7 @@ class RulesTest {
     private static final Path MUTANTS = HOME.resolve("grader/src/test/mutants");
 
     private static final Pattern TABLE_HEADING = Pattern.compile("^### Step (.+)$", Pattern.MULTILINE);
-    private static final Pattern ROW = Pattern.compile("\\| (\\d+)\\. [^|]+ \\| ([^|]+) \\| ([^|]+) \\|");
+    private static final Pattern ROW = Pattern.compile("\\| (\\d+\\.|text:) [^|]+ \\| ([^|]+) \\| ([^|]+) \\|");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
     /** In a handout, the rules of a step follow the first paragraph that says what to write. */
@@ -36,8 +36,8 @@ class RulesTest {
 
     private static final TestCatalogue CATALOGUE = new TestCatalogue();
 
-    /** The number of a rule, and the cells that name its tests and mutants. */
-    private record Row(int rule, String tests, String mutants) {}
+    /** The number of a rule or {@code text:}, and the cells that name its tests and mutants. */
+    private record Row(String rule, String tests, String mutants) {}
 
     @Test
     void eachStepHasOneTable() throws IOException {
@@ -52,7 +52,10 @@ class RulesTest {
     @ParameterizedTest
     @FieldSource("io.multiraft.grader.course.LabStep#ALL")
     void eachRuleHasOneRow(LabStep step) throws IOException {
-        List<Integer> rows = rows(step).stream().map(Row::rule).toList();
+        List<String> rows = rows(step).stream()
+                .map(Row::rule)
+                .filter(rule -> !rule.equals("text:"))
+                .toList();
         assertThat(rows)
                 .as("rules of step %s in %s", step.name(), PAGE)
                 .isNotEmpty()
@@ -68,7 +71,7 @@ class RulesTest {
                 .toList();
         for (Row row : rows(step)) {
             assertThat(tests)
-                    .as("graded tests of %s, for rule %d of step %s", step.lab(), row.rule(), step.name())
+                    .as("graded tests of %s, for rule %s of step %s", step.lab(), row.rule(), step.name())
                     .containsAll(names(row.tests()));
         }
     }
@@ -79,19 +82,19 @@ class RulesTest {
         for (Row row : rows(step)) {
             for (String mutant : names(row.mutants())) {
                 assertThat(MUTANTS.resolve(step.lab()).resolve(mutant + ".patch"))
-                        .as("mutant for rule %d of step %s", row.rule(), step.name())
+                        .as("mutant for rule %s of step %s", row.rule(), step.name())
                         .exists();
             }
         }
     }
 
     /** The numbers of the rules in the handout of {@code step}. */
-    private static List<Integer> rules(LabStep step) throws IOException {
+    private static List<String> rules(LabStep step) throws IOException {
         String handout = Files.readString(HOME.resolve(step.handout().split("#", 2)[0]));
         String section = section(handout, "## " + step.name() + " ", "\n## ");
         return RULE.matcher(section.substring(section.indexOf(BEFORE_RULES)))
                 .results()
-                .map(rule -> Integer.valueOf(rule.group(1)))
+                .map(rule -> rule.group(1) + ".")
                 .toList();
     }
 
@@ -107,9 +110,9 @@ class RulesTest {
     private static Row row(String line) {
         Matcher row = ROW.matcher(line);
         assertThat(row.matches())
-                .as("a row must begin with the number of a rule: %s", line)
+                .as("a row must begin with the number of a rule or with \"text:\": %s", line)
                 .isTrue();
-        return new Row(Integer.parseInt(row.group(1)), row.group(2), row.group(3));
+        return new Row(row.group(1), row.group(2), row.group(3));
     }
 
     /** The names in a cell. A cell without names must contain "none yet". */
