@@ -532,9 +532,7 @@ public final class Simulation {
 
     /** Sends a message of a scripted peer. Observers do not see this, because they only judge nodes. */
     private void sendScripted(Message message) {
-        if (recorder != null) {
-            recorder.onSend(message);
-        }
+        recordSend(message);
         transmit(message);
     }
 
@@ -542,20 +540,23 @@ public final class Simulation {
         if (!message.isReply() || !scriptedPeers.containsKey(message.to())) {
             node.setLastSent(message);
         }
-        if (recorder != null) {
-            recorder.onSend(message);
-        }
+        recordSend(message);
         for (Observer observer : observers) {
             observer.onSend(message);
         }
         transmit(message);
     }
 
-    private void transmit(Message message) {
-        hash.add(message.payload());
+    /** Called before observers see the message, so that the trace also contains a message that violates a property. */
+    private void recordSend(Message message) {
         if (recorder != null) {
+            recorder.onSend(message);
             record(message.from(), "sends", text(message));
         }
+    }
+
+    private void transmit(Message message) {
+        hash.add(message.payload());
         network.send(message, (delay, copy, link) -> {
             queue.add(new SimEvent.Delivery(now + delay, nextSequence++, copy, link));
             if (recorder != null) {
