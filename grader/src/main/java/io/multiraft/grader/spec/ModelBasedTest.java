@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import io.multiraft.grader.sim.Simulation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +33,14 @@ public abstract class ModelBasedTest<S> {
         transcript.add(sentence);
     }
 
+    /** Records that {@code wait} lets time pass. If a violation ends it early, the transcript names no duration. */
+    protected final void recordWait(long millis, Runnable wait) {
+        int position = transcript.size();
+        record("Time passes.");
+        wait.run();
+        transcript.set(position, transcript.get(position).replace("Time passes.", millis + " ms pass."));
+    }
+
     /** Adds a sentence about the result of the step that was recorded last. */
     protected final void recordResult(String sentence) {
         replaceLast(transcript.get(transcript.size() - 1) + " " + sentence);
@@ -40,6 +49,17 @@ public abstract class ModelBasedTest<S> {
     /** Replaces the sentence that was recorded last. */
     protected final void replaceLast(String sentence) {
         transcript.set(transcript.size() - 1, sentence);
+    }
+
+    /** Removes the last {@code count} sentences if the transcript contains them already. Returns whether it did. */
+    protected final boolean removeRepetition(int count) {
+        int start = transcript.size() - count;
+        List<String> last = transcript.subList(start, transcript.size());
+        boolean isRepetition = Collections.indexOfSubList(transcript, last) < start;
+        if (isRepetition) {
+            last.clear();
+        }
+        return isRepetition;
     }
 
     /** The simulation in which the test takes place; empty if the code under test is called directly. */

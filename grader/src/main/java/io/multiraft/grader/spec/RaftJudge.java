@@ -351,6 +351,11 @@ final class RaftJudge implements Observer {
 
     private void checkTermAndRole(RaftStatus status) {
         Violation.unless(
+                state.role() != Role.LEADER || status.role() == Role.FOLLOWER || status.term() <= state.term(),
+                Property.PROTOCOL,
+                () -> "n1, the leader of term " + state.term() + ", starts an election in term " + status.term()
+                        + ". Only followers and candidates start elections");
+        Violation.unless(
                 status.term() == state.term(),
                 isRestarting ? Property.DURABILITY : Property.PROTOCOL,
                 () -> "n1 must be in term " + state.term() + ", but is in term " + status.term());

@@ -203,6 +203,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         if (peers.isEmpty() && !WITHOUT_PEERS.contains(step.kind())) {
             return;
         }
+        boolean wasCandidate = judge.state().role() == Role.CANDIDATE;
         switch (step.kind()) {
             case REQUEST_VOTE -> requestVote(peers.get(step.peer() % peers.size()), step);
             case APPEND_ENTRIES -> leader(step).ifPresent(leader -> appendEntries(leader, step));
@@ -224,6 +225,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             case COMPACT -> compact();
             case READ -> read();
         }
+        if (wasCandidate && judge.state().role() == Role.LEADER) {
+            record("n1 is now the leader of term " + judge.state().term() + ".");
+        }
     }
 
     private void run(long micros) {
@@ -243,8 +247,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         long millis = Math.max(1, WAITS[wait] * heartbeatMillis / HEARTBEAT_MILLIS[0]);
         Role before = judge.state().role();
         long term = judge.state().term();
-        record(millis + " ms pass.");
-        run(millis * MILLI);
+        recordWait(millis, () -> run(millis * MILLI));
         if (judge.state().role() != before || judge.state().term() != term) {
             record("n1 is now a " + judge.state().role().toString().toLowerCase(Locale.ROOT) + " in term "
                     + judge.state().term() + ".");

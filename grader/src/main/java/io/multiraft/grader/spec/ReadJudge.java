@@ -178,9 +178,12 @@ final class ReadJudge implements Observer {
         Violation.unless(
                 confirmations >= majority,
                 Property.LINEARIZABILITY,
-                () -> facts + "only " + Quantity.of(read.confirmedBy.size(), "other server")
+                () -> facts
+                        + (read.confirmedBy.isEmpty()
+                                ? "no other server"
+                                : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
                         + " replied to requests that n1 sent after the read had arrived. To confirm its leadership,"
-                        + " n1 needs such replies from " + (majority - 1));
+                        + " n1 needs such replies from " + Quantity.of(majority - 1, "server"));
         LogModel log = judge.state().log();
         long committed = judge.state().commitIndex();
         Violation.unless(

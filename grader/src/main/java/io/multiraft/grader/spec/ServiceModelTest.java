@@ -354,8 +354,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     }
 
     private void waitFor(long millis) {
-        record(millis + " ms pass.");
-        simulation.runUntil(simulation.nowMicros() + millis * MILLI);
+        recordWait(millis, () -> simulation.runUntil(simulation.nowMicros() + millis * MILLI));
         judgeAll();
     }
 

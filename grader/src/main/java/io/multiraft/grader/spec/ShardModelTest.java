@@ -134,8 +134,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** How often the group received OK to a Delete request after the last step, by the content of the request. */
     private final Map<ByteString, Integer> confirmations = new HashMap<>();
 
-    /** True after the last step: from then on, the neighbours refuse no Delete requests. */
-    private boolean acceptsAllDeletes;
+    /** After the last step, the neighbours refuse no Delete requests. */
+    private boolean isAfterLastStep;
 
     private boolean deletionsAwaited;
     private ScriptedPeer clientEndpoint;
@@ -283,8 +283,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     private void waitFor(long millis) {
-        record("Nothing happens for " + millis + " ms.");
-        run(millis * MILLI);
+        recordWait(millis, () -> run(millis * MILLI));
     }
 
     // ---- configurations ---------------------------------------------------------------------------------------------
@@ -442,6 +441,11 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         }
     }
 
+    private void executeNew(NeighbourGroup neighbour, BucketCommand command) {
+        record("Group " + neighbour.gid() + " executes " + command + ".");
+        execute(neighbour, command);
+    }
+
     private void execute(NeighbourGroup neighbour, BucketCommand command) {
         int bucket = bucketOf(command.key());
         if (!ShardSpecification.isDuplicate(neighbour.state().servedBuckets().get(bucket), command)) {
@@ -468,8 +472,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             Client client = choose(clients, step.choice() / 4 + i);
             String key = choose(keys.get(choose(served, step.amount())), step.choice() / 10 + i);
             BucketCommand command = newAppend(client, key);
-            record("Group " + neighbour.gid() + " executes " + command + ".");
-            execute(neighbour, command);
+            executeNew(neighbour, command);
         }
     }
 
@@ -577,6 +580,10 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                         ? reply.getChunk().getDone() ? "with the last chunk" : "with a chunk"
                         : reply.getError())
                 + ".");
+        if (isAfterLastStep && reply.getError() == TransferError.NOT_YET && removeRepetition(2)) {
+            record("(From here on, repeated requests with the reply NOT_YET are left out.)");
+            removeRepetition(1);
+        }
         if (reply.getError() == TransferError.OK) {
             neighbour
                     .receive(reply.getChunk())
@@ -629,7 +636,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                     .ifPresent(data -> judge.learnBucket(handover, data));
         }
         boolean isRefused =
-                !acceptsAllDeletes && maxItems == 3 && request.methodName().equals("Delete");
+                !isAfterLastStep && maxItems == 3 && request.methodName().equals("Delete");
         MessageLite reply =
                 isRefused ? NeighbourGroup.refuseDelete(transcript().size()) : neighbour.handle(request, maxItems);
         String text = request.to() + " replies to the " + describe(request) + " of " + request.from() + ": "
@@ -752,7 +759,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     /** Lets all groups receive their buckets, and then moves everything away from the group under test. */
     private void examine() {
-        acceptsAllDeletes = true;
+        isAfterLastStep = true;
         record("Now the test checks whether all groups receive their buckets.");
         group.servers().forEach(server -> group.setLagging(server, false));
         group.delayCommits(false);
@@ -906,15 +913,16 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             for (int bucket : neighbour.state().servedBuckets().keySet()) {
                 List<String> ofBucket = keys.get(bucket);
                 if (bucket == emptied) {
-                    ofBucket.forEach(key -> execute(neighbour, newCommand(clients.get(0), Operation.DELETE, key, "")));
+                    ofBucket.forEach(
+                            key -> executeNew(neighbour, newCommand(clients.get(0), Operation.DELETE, key, "")));
                 } else {
-                    execute(neighbour, newAppend(clients.get(0), ofBucket.get(1)));
-                    execute(neighbour, newCommand(clients.get(1), Operation.PUT, ofBucket.get(2), ""));
+                    executeNew(neighbour, newAppend(clients.get(0), ofBucket.get(1)));
+                    executeNew(neighbour, newCommand(clients.get(1), Operation.PUT, ofBucket.get(2), ""));
                 }
             }
         }
         join(GroupUnderTest.GID);
-        addBalanced("all other groups leave", Map.of(GroupUnderTest.GID, group.addresses()), latest().buckets());
+        addBalanced("only group 1 remains", Map.of(GroupUnderTest.GID, group.addresses()), latest().buckets());
     }
 
     /** From step 4D on, one server lags during this time. It must not confirm deletions of which it knows nothing. */
@@ -923,13 +931,16 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 .filter(server -> server != group.leader())
                 .findFirst()
                 .orElseThrow();
+        if (profile.hasDeletion()) {
+            record(follower.address() + " falls behind: it applies no entries.");
+        }
         group.setLagging(follower, profile.hasDeletion());
         join(2);
-        addBalanced("group 1 leaves", Map.of(2L, addresses(2)), latest().buckets());
+        addBalanced("only group 2 remains", Map.of(2L, addresses(2)), latest().buckets());
         awaitSettled();
         if (profile.hasDeletion()) {
-            record(follower.address() + " has not adopted these versions yet.");
             neighbours.forEach(neighbour -> delete(neighbour, follower));
+            record(follower.address() + " applies all missing entries.");
             group.setLagging(follower, false);
         }
     }
