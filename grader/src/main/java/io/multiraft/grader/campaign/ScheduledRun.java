@@ -202,7 +202,7 @@ public abstract class ScheduledRun {
 
     /** The beginning of a sentence about what is wrong after the faults. */
     final String describeEndOfFaults() {
-        return String.format(Locale.ROOT, "All faults had ended at %.3f s", schedule.faultsEndMicros() / 1e6);
+        return String.format(Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6);
     }
 
     /** A measure of progress. A system whose progress does not reach a new maximum for a long time is stalled. */

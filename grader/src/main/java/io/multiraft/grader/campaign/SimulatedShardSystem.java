@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -374,9 +375,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         .filter(bucket ->
                                 bucket.getStatus() == BucketStatus.PULLING && isMissingAtPreviousOwner(bucket))
                         .map(bucket -> "Group " + status.getGid() + " waits for bucket " + bucket.getBucket()
-                                + ". The previous owner, group " + bucket.getFromGid()
-                                + ", lost it with version " + bucket.getFromVersion()
-                                + " and must hand it over, but none of its servers has a frozen copy of it. "))
+                                + ". It expects the copy that group " + bucket.getFromGid()
+                                + " would have frozen with version " + bucket.getFromVersion()
+                                + ", but no server of that group has such a copy. "))
                 .findFirst();
         return missingCopy.isPresent()
                 ? new Violation(
@@ -418,21 +419,19 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return description.toString();
     }
 
+    /** Explains only one bucket for each previous owner, because the report cuts off long messages. */
     private String describe(StatusReply status) {
-        StringBuilder description = new StringBuilder("configuration version ").append(status.getConfigVersion());
-        for (BucketState bucket : status.getBucketsList()) {
-            if (bucket.getStatus() == BucketStatus.PULLING) {
-                description
-                        .append("; waits for bucket ")
-                        .append(bucket.getBucket())
-                        .append(" from group ")
-                        .append(bucket.getFromGid())
-                        .append(", which lost it with version ")
-                        .append(bucket.getFromVersion())
-                        .append(": ")
-                        .append(transferLog.explainDelay(bucket));
-            }
-        }
-        return description.toString();
+        Map<Long, List<BucketState>> byPreviousOwner = status.getBucketsList().stream()
+                .filter(bucket -> bucket.getStatus() == BucketStatus.PULLING)
+                .collect(Collectors.groupingBy(BucketState::getFromGid, TreeMap::new, Collectors.toList()));
+        return "configuration version " + status.getConfigVersion()
+                + byPreviousOwner.values().stream().map(this::describeAwaited).collect(Collectors.joining());
+    }
+
+    private String describeAwaited(List<BucketState> buckets) {
+        BucketState first = buckets.get(0);
+        return "; waits for bucket " + first.getBucket() + " (version " + first.getFromVersion() + ") from group "
+                + first.getFromGid() + ": " + transferLog.explainDelay(first)
+                + (buckets.size() == 1 ? "" : " (it waits for " + buckets.size() + " buckets from this group)");
     }
 }

@@ -20,10 +20,10 @@ public enum Property {
 
     MONOTONICITY("A server's term never decreases, and neither does its commit index until it restarts."),
 
-    DURABILITY("What a server has confirmed to others survives a crash."),
+    DURABILITY("What a server has confirmed to others is not lost, not even in a crash."),
 
-    DETERMINISM("The same events lead to the same behaviour: nodes have no clock, random numbers or static state "
-            + "of their own."),
+    DETERMINISM("The same log leads to the same state on all servers, and the same events to the same behaviour "
+            + "in each run."),
 
     FORBIDDEN_API("A node uses nothing but its context and harmless parts of the Java library: no files, connections, "
             + "threads or reflection."),
@@ -34,7 +34,7 @@ public enum Property {
 
     CONFIG_MINIMAL_MOVES("No more buckets move to another group than necessary."),
 
-    CONFIG_HISTORY("Configurations are numbered consecutively and never change."),
+    CONFIG_HISTORY("Configurations are numbered consecutively, have the same number of buckets, and never change."),
 
     SINGLE_OWNER("At most one group serves a bucket at a time."),
 
@@ -46,11 +46,12 @@ public enum Property {
 
     LIVENESS("The system makes progress as soon as a majority of the servers run and can communicate."),
 
-    AVAILABILITY("A bucket that a configuration change does not move is served without interruption."),
+    AVAILABILITY("A bucket is served without interruption unless it moves, and its move does not wait for "
+            + "other buckets."),
 
     RPC_BUDGET("No more messages are sent than necessary."),
 
-    SIZE_BUDGET("Messages and stored data stay within their size limits."),
+    SIZE_BUDGET("Messages and stored data stay within their size limits, and obsolete data is deleted."),
 
     CRASH("Every handler of a node returns, without throwing an exception.");
 

@@ -280,8 +280,9 @@ public final class TextReport {
         out.println();
         out.println(String.format(
                 Locale.ROOT,
-                "%,d runs with %,d events and %,.0f s of virtual time took %.1f s (%,.0f events/s). Seed: %s",
+                "%,d %s with %,d events and %,.0f s of virtual time took %.1f s (%,.0f events/s). Seed: %s",
                 runs,
+                runs == 1 ? "run" : "runs",
                 events,
                 virtualSeconds,
                 wallSeconds,

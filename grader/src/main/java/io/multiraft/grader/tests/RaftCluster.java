@@ -3,6 +3,7 @@ package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Simulation;
@@ -156,9 +157,9 @@ public final class RaftCluster extends ServerGroup {
         }
         throw new Violation(
                 Property.LIVENESS,
-                "No command was committed and applied by " + serverCount + " servers within "
-                        + TIMEOUT_MICROS / 1_000_000 + " s. " + describeState() + " "
-                        + simulation.describeActivity(members));
+                "The test has proposed a command repeatedly for " + TIMEOUT_MICROS / 1_000_000
+                        + " s, but it was not applied by " + Quantity.of(serverCount, "server") + ". " + describeState()
+                        + " " + simulation.describeActivity(members));
     }
 
     private int nextReachable(int node) {

@@ -157,8 +157,8 @@ public final class ConfigHistoryChecker {
         Violation.unless(
                 version > operation.latestKnownAtCall,
                 version <= 0 ? Property.CONFIG_HISTORY : Property.LINEARIZABILITY,
-                () -> CommandRules.describe(operation.command) + " created version " + version + ", but version "
-                        + operation.latestKnownAtCall + " existed before the command was sent.");
+                () -> "The reply to " + CommandRules.describe(operation.command) + " names the new version " + version
+                        + ", but version " + operation.latestKnownAtCall + " existed before the command was sent.");
         Operation other = operationByVersion.putIfAbsent(version, operation);
         Violation.unless(
                 other == null,

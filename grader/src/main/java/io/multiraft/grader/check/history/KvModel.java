@@ -154,11 +154,12 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
 
     @Override
     public String describe(Input input, Optional<Output> output) {
+        String key = input.key().isEmpty() ? "\"\"" : input.key();
         String request = switch (input.kind()) {
-            case GET -> "get(" + input.key() + ")";
-            case PUT -> "put(" + input.key() + ", " + abbreviated(input.value()) + ")";
-            case APPEND -> "append(" + input.key() + ", " + abbreviated(input.value()) + ")";
-            case DELETE -> "delete(" + input.key() + ")";
+            case GET -> "get(" + key + ")";
+            case PUT -> "put(" + key + ", " + abbreviated(input.value()) + ")";
+            case APPEND -> "append(" + key + ", " + abbreviated(input.value()) + ")";
+            case DELETE -> "delete(" + key + ")";
         };
         return request + output.map(known -> describe(known, input.kind())).orElse("");
     }

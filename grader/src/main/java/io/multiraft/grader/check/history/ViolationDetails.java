@@ -51,9 +51,10 @@ public record ViolationDetails(
         String states =
                 String.join(" or ", possibleStates.subList(0, Math.min(MAX_SHOWN_STATES, possibleStates.size())))
                         + (omitted > 0 ? " or " + omitted + (omitted == 1 ? " other" : " others") : "");
+        Object subject = "".equals(partition) ? "the empty key" : partition;
         return isExhaustive
-                ? partition + " can only have been " + states + " at that point"
-                : partition + " could have been " + states
+                ? subject + " can only have been " + states + " at that point"
+                : subject + " could have been " + states
                         + " at that point, but no value was found that explains the result (the search was cut short)";
     }
 

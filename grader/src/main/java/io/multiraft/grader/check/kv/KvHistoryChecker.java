@@ -100,8 +100,8 @@ public final class KvHistoryChecker {
                 continue;
             }
             if (!found.add(token)) {
-                throw exactlyOnceViolation("Token " + token + " was appended to key " + key
-                        + " once, but the value contains it twice. " + describe(value));
+                throw exactlyOnceViolation("One command of a client appends the token " + token + " to key " + key
+                        + ", but the value contains it twice. " + describe(value));
             }
             long number = Long.parseLong(token.substring(dot + 1));
             String client = token.substring(0, dot);

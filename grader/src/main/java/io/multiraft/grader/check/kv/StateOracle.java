@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks that servers with the same applied index have the same state, no matter whether they have applied the log up
@@ -42,8 +44,12 @@ public final class StateOracle implements Observer {
     private void compare(SimNode node, long hash, long index) {
         ObservedState first = firstByIndex.putIfAbsent(index, new ObservedState(hash, node));
         if (first != null && first.hash() != hash) {
-            boolean fromSnapshot =
-                    nodesWithInstalledSnapshot.contains(node) || nodesWithInstalledSnapshot.contains(first.node());
+            String installers = Stream.of(node, first.node())
+                    .distinct()
+                    .filter(nodesWithInstalledSnapshot::contains)
+                    .map(SimNode::toString)
+                    .collect(Collectors.joining(" and "));
+            boolean fromSnapshot = !installers.isEmpty();
             // if neither has installed a snapshot, one of them has probably executed a command twice
             Property alsoViolated = fromSnapshot ? Property.STATE_MACHINE_SAFETY : Property.EXACTLY_ONCE;
             throw new Violation(
@@ -51,7 +57,7 @@ public final class StateOracle implements Observer {
                     alsoViolated,
                     node + " and " + first.node() + " have both applied the log up to index " + index
                             + ", but the same reads return different results on them."
-                            + (fromSnapshot ? " At least one of them had installed a snapshot." : ""));
+                            + (fromSnapshot ? " " + installers + " had installed a snapshot." : ""));
         }
     }
 }

@@ -139,7 +139,7 @@ final class RecoveryOracle extends RaftOracle {
                 Property.DURABILITY,
                 () -> node + " confirmed to " + log.leader() + " that it has the log up to "
                         + entry(log.index(), log.entryTerm())
-                        + ", but this entry is not in its storage. After a restart it would be missing.");
+                        + ", but it has not stored this entry durably. After a crash it could be missing.");
         if (log.term() > 1) {
             checkTerm(node, log.term());
         }

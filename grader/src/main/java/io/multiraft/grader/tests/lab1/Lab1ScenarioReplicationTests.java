@@ -314,15 +314,15 @@ final class Lab1ScenarioReplicationTests {
                 requests <= 450,
                 Property.RPC_BUDGET,
                 "n" + follower
-                        + ", which does not reply, may get at most 450 requests: heartbeats, and a few more while 200"
-                        + " commands are committed, but it got "
+                        + " does not reply. The other servers may send it at most 450 requests: heartbeats, and a few"
+                        + " more while 200 commands are committed. But they sent "
                         + requests);
         cluster.expect(
                 bytes <= requests * 100 + (64 << 10),
                 Property.SIZE_BUDGET,
                 "n" + follower
-                        + ", which does not reply, may get at most the first 64 KiB of 200 commands of 1000 bytes, and"
-                        + " then only heartbeats of at most 100 bytes each, but it got "
+                        + " does not reply. The other servers may send it at most 64 KiB of entries, and"
+                        + " then only heartbeats of at most 100 bytes each. But they sent "
                         + bytes + " bytes in "
                         + requests
                         + " requests");

@@ -25,6 +25,10 @@ import java.util.Optional;
 
 /** Tests for restarts, log compaction and snapshots of the replicated store. */
 final class Lab2SnapshotTests {
+    private static final String CAUGHT_UP_WITHOUT_SNAPSHOT =
+            " has caught up without a snapshot, so another server still had the entries that it lacked."
+                    + " But all other servers, also followers, should have compacted their logs by then";
+
     private static final ServiceOptions SHORT_LOG = ServiceOptions.DEFAULT.withCompactAfterBytes(1_000);
 
     @Graded(step = "2C", points = 3, title = "a restart loses no command and repeats none", runs = 10)
@@ -166,12 +170,7 @@ final class Lab2SnapshotTests {
     }
 
     private static void expectSnapshotInstalled(KvCluster cluster, int node) {
-        cluster.expect(
-                cluster.snapshotsInstalled() > 0,
-                Property.SIZE_BUDGET,
-                "n" + node
-                        + " must get a snapshot, because the others must compact their logs while it is isolated, but"
-                        + " no snapshot was installed");
+        cluster.expect(cluster.snapshotsInstalled() > 0, Property.SIZE_BUDGET, "n" + node + CAUGHT_UP_WITHOUT_SNAPSHOT);
     }
 
     @Graded(step = "2C", points = 1, title = "a snapshot replaces the whole state", runs = 10)
@@ -196,9 +195,7 @@ final class Lab2SnapshotTests {
         cluster.expect(
                 cluster.snapshotsInstalled() > installed,
                 Property.SIZE_BUDGET,
-                "n" + laggingServer
-                        + " must get a snapshot, because the others must compact their logs while it is isolated, but"
-                        + " no snapshot was installed");
+                "n" + laggingServer + CAUGHT_UP_WITHOUT_SNAPSHOT);
         for (int otherServer : cluster.others(laggingServer)) {
             cluster.isolate(otherServer);
             cluster.awaitLeader();

@@ -103,7 +103,8 @@ final class Lab3RebalanceTests {
                 trial.rebalancer(),
                 owners,
                 gids,
-                "Rebalancing " + buckets + " buckets over " + gids.size() + " groups");
+                "Rebalancing " + buckets + " buckets over "
+                        + (gids.size() <= 8 ? "the groups " + gids : gids.size() + " groups"));
     }
 
     @Graded(step = "3A", points = 6, title = "the result does not depend on the order of the groups", runs = 60)

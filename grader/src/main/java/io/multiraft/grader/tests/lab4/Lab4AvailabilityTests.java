@@ -148,7 +148,7 @@ final class Lab4AvailabilityTests {
                     bucket -> !awaitedBuckets.contains(bucket),
                     round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT,
                     "group 3 can pull them from group " + (3 - downGid)
-                            + ", which is running. Group 3 is only waiting for the buckets of group " + downGid
+                            + ", which is running. They must not wait for the buckets of group " + downGid
                             + ", which is down");
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);

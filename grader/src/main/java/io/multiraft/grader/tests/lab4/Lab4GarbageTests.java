@@ -117,8 +117,8 @@ final class Lab4GarbageTests {
         cluster.group(2).restartAll();
         cluster.runMillis(3_000);
         cluster.expectHandedOverDataDeleted(
-                "a new leader must find the pending deletions in the replicated state, and send the lost Delete"
-                        + " requests again");
+                "a new leader of the next owner must find the pending deletions in the replicated state, and send"
+                        + " the lost Delete requests again");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
     }

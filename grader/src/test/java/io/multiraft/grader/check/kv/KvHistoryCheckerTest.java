@@ -74,7 +74,7 @@ class KvHistoryCheckerTest {
 
         assertThatThrownBy(() -> recordRead(first + second + first))
                 .isInstanceOf(Violation.class)
-                .hasMessageContaining("Token 1.1 was appended to key a once, but the value contains it twice");
+                .hasMessageContaining("appends the token 1.1 to key a, but the value contains it twice");
     }
 
     @Test
