@@ -34,7 +34,7 @@ class ConfigServerTest {
     private final RecordingService service = new RecordingService();
     private final NodeRuntime server = new NodeRuntime(
             new Address("server"),
-            report -> new ConfigServer(service, 12),
+            ignored -> new ConfigServer(service, 12),
             new MemoryStorage(MemoryStorage.Image.EMPTY),
             new Random(1));
 

@@ -9,7 +9,7 @@ public sealed interface ShardEvent extends TraceEvent {
     /** The group adopted a configuration. */
     record AdoptedConfig(long gid, long version) implements ShardEvent {}
 
-    /** The group lost a bucket and keeps a frozen copy for {@code nextGid} (0: no next owner yet). */
+    /** The group lost a bucket and keeps a frozen copy for {@code nextGid} (0: no new owner yet). */
     record FrozeBucket(long gid, int bucket, long version, long nextGid) implements ShardEvent {}
 
     /** The group received the last chunk of the bucket that {@code previousGid} lost with {@code version}. */

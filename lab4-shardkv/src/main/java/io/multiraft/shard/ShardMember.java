@@ -40,12 +40,12 @@ public interface ShardMember {
     /** Handles a client's command; see {@code ShardKvService.DoCommand}. */
     void doCommand(ShardRequest request, Reply<KvReply> reply);
 
-    /** See {@code ShardKvService.Pull}. Only needed if the next owner of a bucket pulls it from the previous owner. */
+    /** See {@code ShardKvService.Pull}. Only needed if the new owner of a bucket pulls it from the previous owner. */
     default void pull(PullRequest request, Reply<PullReply> reply) {
         reply.send(PullReply.newBuilder().setError(TransferError.REFUSED).build());
     }
 
-    /** See {@code ShardKvService.Push}. Only needed if the previous owner of a bucket pushes it to the next owner. */
+    /** See {@code ShardKvService.Push}. Only needed if the previous owner of a bucket pushes it to the new owner. */
     default void push(PushRequest request, Reply<PushReply> reply) {
         reply.send(PushReply.newBuilder().setError(TransferError.REFUSED).build());
     }

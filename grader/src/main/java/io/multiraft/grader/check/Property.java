@@ -38,7 +38,7 @@ public enum Property {
 
     SINGLE_OWNER("At most one group serves a bucket at a time."),
 
-    HANDOVER("A bucket arrives at its next owner exactly as the previous owner left it."),
+    HANDOVER("A bucket arrives at its new owner exactly as the previous owner left it."),
 
     EXACTLY_ONCE("A client's command takes effect exactly once, however often it is sent."),
 

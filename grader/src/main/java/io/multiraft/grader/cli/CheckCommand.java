@@ -73,15 +73,15 @@ final class CheckCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--max-steps must be at least 1, not " + maxSteps);
         }
         List<Case> cases = read();
-        PictureWriter pictures = new PictureWriter();
-        pictures.createFolder();
+        DiagramWriter diagrams = new DiagramWriter();
+        diagrams.createFolder();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "tsv steps", ""));
+        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "recorded", ""));
         long startNanos = System.nanoTime();
         List<String> different = new ArrayList<>();
-        for (Case each : cases) {
-            if (!check(each, pictures)) {
-                different.add(each.expected().file());
+        for (Case testCase : cases) {
+            if (!check(testCase, diagrams)) {
+                different.add(testCase.expected().file());
             }
         }
         out.println(String.format(
@@ -93,7 +93,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!different.isEmpty()) {
             out.println("different: " + String.join(", ", different));
         }
-        pictures.report();
+        diagrams.report();
         return different.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
@@ -111,12 +111,12 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private boolean check(Case each, PictureWriter pictures) {
-        RecordedHistories.ExpectedVerdict expected = each.expected();
+    private boolean check(Case testCase, DiagramWriter diagrams) {
+        RecordedHistories.ExpectedVerdict expected = testCase.expected();
         CheckedHistory<?, ?, ?> checked =
-                CheckedHistory.of(each.history(), maxSteps, pruned ? Pruning.FULL : Pruning.NONE);
+                CheckedHistory.of(testCase.history(), maxSteps, pruned ? Pruning.FULL : Pruning.NONE);
         String actualVerdict = RecordedHistories.nameOf(checked.verdict());
-        int operations = each.history().operations().size();
+        int operations = testCase.history().operations().size();
         boolean same = actualVerdict.equals(expected.verdict()) && operations == expected.operations();
         PrintWriter out = spec.commandLine().getOut();
         out.println(row(
@@ -130,9 +130,9 @@ final class CheckCommand implements Callable<Integer> {
                 same ? "" : operations == expected.operations() ? "  DIFFERS" : "  WRONG NUMBER OF OPERATIONS"));
         if (checked.verdict() instanceof Verdict.NotLinearizable<?, ?> violation) {
             if (explain) {
-                out.println("    " + violation.explanation(each.history().timeFormat()));
+                out.println("    " + violation.explanation(testCase.history().timeFormat()));
             }
-            pictures.write(expected.file(), checked);
+            diagrams.write(expected.file(), checked);
         }
         return same;
     }
@@ -148,8 +148,8 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /** Writes the pictures that {@code --html} requests. */
-    private final class PictureWriter {
+    /** Writes the diagrams that {@code --html} requests. */
+    private final class DiagramWriter {
         private int written;
         private int skipped;
 
@@ -192,12 +192,12 @@ final class CheckCommand implements Callable<Integer> {
             }
             PrintWriter out = spec.commandLine().getOut();
             if (written == 0) {
-                out.println("no picture was written: no violations were found");
+                out.println("no diagram was written: no violations were found");
             } else if (skipped > 0) {
-                out.println("wrote a picture of the first violation to " + html + "; name a folder instead to get all "
+                out.println("wrote a diagram of the first violation to " + html + "; name a folder instead to get all "
                         + (written + skipped));
             } else {
-                out.println("wrote " + written + (written == 1 ? " picture to " : " pictures to ") + html);
+                out.println("wrote " + written + (written == 1 ? " diagram to " : " diagrams to ") + html);
             }
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Changes the configuration at random, in its own thread: groups join and leave, and buckets move. Groups that have
- * left keep running and may join again. The seed determines the changes, unless a command fails. Some changes follow
+ * left keep running and may join again. The same seed gives the same sequence of changes, as long as no command fails. Some changes follow
  * the previous one without a pause.
  */
 final class Reconfigurer implements AutoCloseable {

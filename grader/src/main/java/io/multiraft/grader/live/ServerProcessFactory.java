@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * Creates the processes of servers. Each server listens at a free port and is reached only through proxies.
- * A server's identity is the address of its proxy for clients. Traffic between servers goes through other proxies:
+ * Clients use one proxy for each server, whose address also identifies the server in {@code --peers}.
+ * Traffic between servers goes through other proxies:
  * {@code --route A=B} tells a server to reach its peer A through the proxy B.
  */
 final class ServerProcessFactory {

@@ -19,19 +19,19 @@ public final class VariantEvaluation {
     private static final long RUNS_PER_CALL = 50;
 
     private final PatchRunner runner;
-    private final PatchRepository.Entry entry;
+    private final PatchRepository.Entry variant;
     private final long startNanos = System.nanoTime();
     private final List<FalseAlarm> falseAlarms = new ArrayList<>();
     private long runs;
 
-    private VariantEvaluation(PatchRunner runner, PatchRepository.Entry entry) {
+    private VariantEvaluation(PatchRunner runner, PatchRepository.Entry variant) {
         this.runner = runner;
-        this.entry = entry;
+        this.variant = variant;
     }
 
-    /** Evaluates the variant in {@code entry}. */
-    public static VariantResult evaluate(PatchRunner runner, PatchRepository.Entry entry) {
-        VariantEvaluation evaluation = new VariantEvaluation(runner, entry);
+    /** Evaluates {@code variant}. */
+    public static VariantResult evaluate(PatchRunner runner, PatchRepository.Entry variant) {
+        VariantEvaluation evaluation = new VariantEvaluation(runner, variant);
         try {
             return evaluation.evaluate();
         } catch (BadPatchException e) {
@@ -40,8 +40,8 @@ public final class VariantEvaluation {
     }
 
     private VariantResult evaluate() throws BadPatchException {
-        CompiledLayers classes = runner.compile(entry, PatchFile.read(entry.file(), PatchFile.Kind.VARIANT));
-        for (TestCase test : runner.tests(entry)) {
+        CompiledLayers classes = runner.compile(variant, PatchFile.read(variant.file(), PatchFile.Kind.VARIANT));
+        for (TestCase test : runner.tests(variant)) {
             run(test, classes);
         }
         return verdict(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");
@@ -65,8 +65,8 @@ public final class VariantEvaluation {
 
     private VariantResult verdict(Status status, String reason) {
         return new VariantResult(
-                entry.id(),
-                entry.lab(),
+                variant.id(),
+                variant.lab(),
                 status,
                 status == Status.CLEAN,
                 List.copyOf(falseAlarms),

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the layer that causes a failure. It runs the test with one layer under test at a time and the reference for all
- * others; the lowest layer that still fails is the faulty one. The violated property alone does not identify this
+ * Finds the layer that causes a failure. It reruns the test once per layer, with the student's code for that layer and
+ * the reference solution for the rest; the lowest layer that still fails is the faulty one. The violated property alone does not identify this
  * layer: if Raft forgets a vote, for example, this may only become visible as a stale read of the key-value store.
  */
 final class FaultyLayerFinder {
@@ -32,7 +32,7 @@ final class FaultyLayerFinder {
 
     /**
      * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer
-     * that students implement in the test's lab.
+     * that the test's lab adds, for example {@code kv} for lab 2.
      *
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */

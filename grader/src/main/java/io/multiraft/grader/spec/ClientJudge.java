@@ -10,7 +10,7 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ClientCommand.Attempt;
 import io.multiraft.grader.spec.ClientSpecification.Reaction;
-import io.multiraft.grader.spec.ServerDirectory.Group;
+import io.multiraft.grader.spec.ScriptedCluster.Group;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
@@ -49,7 +49,7 @@ final class ClientJudge implements Observer {
     private static final long DEADLINE_TOLERANCE = 500 * MILLI;
 
     private final Simulation simulation;
-    private final ServerDirectory directory;
+    private final ScriptedCluster cluster;
     private final long attemptTimeout;
     private final long backoff;
     private final long deadline;
@@ -76,9 +76,9 @@ final class ClientJudge implements Observer {
     /** When the client has last received a hint. It need not follow several hints within one backoff. */
     private Optional<Long> lastHintMicros = Optional.empty();
 
-    ClientJudge(Simulation simulation, ServerDirectory directory, KvClientOptions options) {
+    ClientJudge(Simulation simulation, ScriptedCluster cluster, KvClientOptions options) {
         this.simulation = simulation;
-        this.directory = directory;
+        this.cluster = cluster;
         this.attemptTimeout = micros(options.attemptTimeout());
         this.backoff = micros(options.backoff());
         this.deadline = micros(options.deadline());
@@ -125,9 +125,9 @@ final class ClientJudge implements Observer {
                         Property.PROTOCOL, "c1 sends a command that it was not given: " + request.getCommand()));
         checkOrder(command);
         checkNumbers(command, request);
-        Attempt attempt = new Attempt(message, request.getSequence(), directory.countConfigsSince(0));
+        Attempt attempt = new Attempt(message, request.getSequence(), cluster.countConfigsSince(0));
         Violation.unless(
-                directory.servers().contains(message.to()),
+                cluster.servers().contains(message.to()),
                 Property.PROTOCOL,
                 () -> "c1 sends " + command.name() + " to " + attempt.server()
                         + ", which is not the address of a server");
@@ -189,20 +189,19 @@ final class ClientJudge implements Observer {
     /** 4A 12: a command goes to the group that owns the bucket in the newest configuration that the client has. */
     private void checkGroup(ClientCommand command, Attempt attempt) {
         Violation.unless(
-                directory.permits(command.command(), attempt.server()),
+                cluster.permits(command.command(), attempt.server()),
                 Property.PROTOCOL,
                 () -> "c1 sends " + command.name() + " to " + attempt.server() + " of "
-                        + directory.groupOf(attempt.server()).name()
+                        + cluster.groupOf(attempt.server()).name()
                         + ". But in the newest configuration that it has received, the bucket of the key belongs to "
-                        + directory
-                                .groupFor(command.command())
+                        + cluster.groupFor(command.command())
                                 .map(group -> group.name() + " with the servers " + group.servers())
                                 .orElse("no group"));
     }
 
     /** 2B 16 and 4A 13: the next command for a group goes first to the server that has returned the last result. */
     private void checkFirstServer(ClientCommand command, Attempt attempt) {
-        Group receiver = directory.groupOf(attempt.server());
+        Group receiver = cluster.groupOf(attempt.server());
         String group = receiver.name();
         String last = Optional.ofNullable(lastServers.get(group))
                 .filter(receiver.servers()::contains)
@@ -223,11 +222,11 @@ final class ClientJudge implements Observer {
                 .flatMap(last -> last.reply().filter(reply -> reactionTo(last, reply) == Reaction.RETRY))
                 .map(KvReply::getError)
                 .filter(error -> error == ErrorCode.NOT_LEADER
-                        || (error == ErrorCode.TIMEOUT && directory.requiresNextServerAfterTimeout()));
+                        || (error == ErrorCode.TIMEOUT && cluster.requiresNextServerAfterTimeout()));
         Violation.unless(
                 uselessReply.isEmpty()
                         || isNamedAsLeader(command, attempt.server())
-                        || directory.groupOf(attempt.server()).servers().size() == 1,
+                        || cluster.groupOf(attempt.server()).servers().size() == 1,
                 Property.LIVENESS,
                 () -> "c1 sends " + command.name() + " to " + attempt.server()
                         + " again, although the reply of this server was " + uselessReply.orElseThrow()
@@ -247,7 +246,7 @@ final class ClientJudge implements Observer {
         Violation.unless(
                 gap >= backoff - MILLI
                         || isNamedAsLeader(command, attempt.server())
-                        || directory.countConfigsSince(0) > previous.get().configCount(),
+                        || cluster.countConfigsSince(0) > previous.get().configCount(),
                 Property.RPC_BUDGET,
                 () -> "c1 sends " + command.name() + " to " + attempt.server() + " only " + gap / MILLI
                         + " ms after the previous attempt. The backoff is " + backoff / MILLI
@@ -262,7 +261,7 @@ final class ClientJudge implements Observer {
                             <= 3
                                     + 2 * time / backoff
                                     + 2
-                                            * directory.countConfigsSince(
+                                            * cluster.countConfigsSince(
                                                     attempts.get(first).sentMicros()),
                     Property.RPC_BUDGET,
                     () -> "c1 has sent " + command.name() + " " + count + " times within " + time / MILLI
@@ -275,7 +274,7 @@ final class ClientJudge implements Observer {
     private void checkAllServersAreTried(ClientCommand command) {
         List<Attempt> attempts = command.attempts();
         List<String> servers =
-                directory.groupOf(attempts.get(attempts.size() - 1).server()).servers();
+                cluster.groupOf(attempts.get(attempts.size() - 1).server()).servers();
         int window = servers.size() + 2;
         if (attempts.size() < window) {
             return;
@@ -306,7 +305,7 @@ final class ClientJudge implements Observer {
                                         >= attemptTimeout);
         Violation.unless(
                 !haveTimedOut
-                        || !directory.hasOmittedQuerySince(attempts.get(first).sentMicros()),
+                        || !cluster.hasOmittedQuerySince(attempts.get(first).sentMicros()),
                 Property.LIVENESS,
                 () -> "c1 got no reply to " + MAX_TIMEOUTS_WITHOUT_QUERY + " consecutive attempts of " + command.name()
                         + ", but has not queried the configuration meanwhile. The group may have left");
@@ -336,8 +335,7 @@ final class ClientJudge implements Observer {
             return;
         }
         lastActivity = simulation.nowMicros();
-        boolean namesServerOfOwner = directory
-                .groupFor(command.command())
+        boolean namesServerOfOwner = cluster.groupFor(command.command())
                 .filter(group -> group.servers().contains(reply.getLeaderHint()))
                 .isPresent();
         if (!namesServerOfOwner || reactionTo(attempt, reply) != Reaction.FOLLOW_HINT) {
@@ -375,7 +373,7 @@ final class ClientJudge implements Observer {
 
     private Reaction reactionTo(Attempt attempt, KvReply reply) {
         return ClientSpecification.reaction(
-                reply, attempt.server(), directory.groupOf(attempt.server()).servers());
+                reply, attempt.server(), cluster.groupOf(attempt.server()).servers());
     }
 
     private static boolean isLatest(ClientCommand command, Attempt attempt) {
@@ -389,12 +387,12 @@ final class ClientJudge implements Observer {
         lastActivity = currentSince;
         command.attempts()
                 .forEach(attempt ->
-                        lastServers.remove(directory.groupOf(attempt.server()).name()));
+                        lastServers.remove(cluster.groupOf(attempt.server()).name()));
         command.attempts().stream()
                 .filter(attempt -> isResultOf(command, attempt, result))
                 .max(Comparator.comparing(Attempt::repliedMicros))
                 .map(Attempt::server)
-                .ifPresent(server -> lastServers.put(directory.groupOf(server).name(), server));
+                .ifPresent(server -> lastServers.put(cluster.groupOf(server).name(), server));
     }
 
     private static boolean isResultOf(ClientCommand command, Attempt attempt, KvResult result) {
@@ -421,7 +419,7 @@ final class ClientJudge implements Observer {
                     !gaveUp.reason().isBlank(),
                     Property.LIVENESS,
                     () -> "c1 gives up " + command.name() + " without a reason");
-            String required = directory.requiredReason(command.command(), command.submittedMicros());
+            String required = cluster.requiredReason(command.command(), command.submittedMicros());
             Violation.unless(
                     isRetryUseless || gaveUp.reason().contains(required),
                     Property.LIVENESS,
@@ -441,7 +439,7 @@ final class ClientJudge implements Observer {
     /** Checks that the client has done in time what it must do. */
     void checkProgress() {
         long now = simulation.nowMicros();
-        if (directory.countConfigsSince(expectedSince) > 0) {
+        if (cluster.countConfigsSince(expectedSince) > 0) {
             expectedServer = Optional.empty();
         }
         Violation.unless(
@@ -454,7 +452,7 @@ final class ClientJudge implements Observer {
     }
 
     private void checkProgress(ClientCommand command, long now) {
-        if (directory.groupFor(command.command()).isEmpty()) {
+        if (cluster.groupFor(command.command()).isEmpty()) {
             lastActivity = now; // the client waits for a configuration
         }
         long age = now - currentSince;
@@ -467,7 +465,7 @@ final class ClientJudge implements Observer {
         Optional<Attempt> last = command.lastAttempt();
         if (last.isEmpty()) {
             Violation.unless(
-                    idle <= directory.startDelayMicros(),
+                    idle <= cluster.startDelayMicros(),
                     Property.LIVENESS,
                     () -> "c1 must send " + command.name()
                             + ", because no other command is in progress. But it has sent nothing for "
@@ -483,7 +481,7 @@ final class ClientJudge implements Observer {
                             + last.get().server() + " was " + reply.getError() + ". But it did not do this within "
                             + IMMEDIATELY / MILLI + " ms");
         });
-        boolean waitsForConfig = directory.areConfigServersDown()
+        boolean waitsForConfig = cluster.areConfigServersDown()
                 && last.get()
                         .reply()
                         .filter(reply -> reply.getError() == ErrorCode.WRONG_GROUP)

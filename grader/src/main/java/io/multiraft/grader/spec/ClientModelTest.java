@@ -36,7 +36,8 @@ import java.util.stream.IntStream;
 
 /**
  * A run of a model-based test: a random sequence of events between the client under test, {@code c1}, and scripted
- * servers. A server may reply late, or not at all, and name any server as the leader. After the last step, each group
+ * servers. A server may reply late or never. Its leader hint may point to any server.
+ * After the last step, each group
  * has a leader, and all servers reply.
  */
 public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientModelTest.Kind>> {
@@ -69,7 +70,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         /** Nothing happens for some time. */
         WAIT,
         /** Lab 4: a bucket moves to another group, or the config servers crash or restart. */
-        CHANGE
+        CHANGE_CLUSTER
     }
 
     private static final List<Kind> KINDS = List.of(
@@ -84,11 +85,11 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             Kind.LATE_REPLY,
             Kind.WAIT,
             Kind.WAIT,
-            Kind.CHANGE);
+            Kind.CHANGE_CLUSTER);
 
     private final KvClientOptions options;
     private final Simulation simulation;
-    private final ServerDirectory directory;
+    private final ScriptedCluster cluster;
     private final ClientJudge judge;
     private final List<ScriptedPeer> peers = new ArrayList<>();
     private final List<Message> requests = new ArrayList<>();
@@ -100,11 +101,11 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     private KvClient client;
     private int valueCounter;
 
-    private ClientModelTest(KvClientOptions options, Simulation simulation, ServerDirectory directory) {
+    private ClientModelTest(KvClientOptions options, Simulation simulation, ScriptedCluster cluster) {
         this.options = options;
         this.simulation = simulation;
-        this.directory = directory;
-        this.judge = new ClientJudge(simulation, directory, options);
+        this.cluster = cluster;
+        this.judge = new ClientJudge(simulation, cluster, options);
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 2. */
@@ -112,11 +113,11 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         int size = GROUP_SIZES[SimRandom.of(seed, 0x434C4E54).nextInt(GROUP_SIZES.length)];
         List<Address> servers =
                 IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList();
-        return random(KINDS, seed, ignored -> new ServerDirectory.SingleGroup(factory, servers));
+        return random(KINDS, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
-    public static RandomSteps<ScriptedStep<Kind>> randomRouting(ShardClientFactory factory, long seed) {
+    public static RandomSteps<ScriptedStep<Kind>> randomForShardClient(ShardClientFactory factory, long seed) {
         return random(
                 ROUTING_KINDS,
                 seed,
@@ -124,12 +125,12 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     private static RandomSteps<ScriptedStep<Kind>> random(
-            List<Kind> kinds, long seed, Function<Simulation, ServerDirectory> newDirectory) {
+            List<Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
         return new RandomSteps<>(ScriptedStep.draw(kinds, MAX_STEPS, SimRandom.of(seed, 0x53544550)), () -> {
             Simulation simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
             boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
             return new ClientModelTest(
-                    isUsual ? USUAL_OPTIONS : OTHER_OPTIONS, simulation, newDirectory.apply(simulation));
+                    isUsual ? USUAL_OPTIONS : OTHER_OPTIONS, simulation, newCluster.apply(simulation));
         });
     }
 
@@ -142,8 +143,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     public void execute(List<ScriptedStep<Kind>> steps) {
         simulation.addObserver(judge);
         simulation.addObserver(new RequestCollector());
-        directory.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
-        simulation.addNode(CLIENT, report -> new ClientNode());
+        cluster.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
+        simulation.addNode(CLIENT, ignored -> new ClientNode());
         steps.forEach(this::execute);
         recoverAndCheckLiveness();
     }
@@ -174,7 +175,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         @Override
         public void start(NodeContext nodeContext, Services services) {
             context = nodeContext;
-            client = directory.newClient(options);
+            client = cluster.newClient(options);
             client.start(nodeContext, services);
             services.handleTask(EXECUTE, (followUps, reply) -> {
                 execute(followUps.byteAt(0));
@@ -213,6 +214,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     // ==== Steps ======================================================================================================
 
+    /** Executes a step. Its three components other than the kind are random numbers, which determine the details. */
     private void execute(ScriptedStep<Kind> step) {
         switch (step.kind()) {
             case EXECUTE -> {
@@ -223,7 +225,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             case REPLY -> reply(requests.size() - 1, step);
             case LATE_REPLY -> reply(requests.isEmpty() ? -1 : step.selector() % requests.size(), step);
             case WAIT -> run(WAITS[step.amount() % WAITS.length] * MILLI);
-            case CHANGE -> directory.change(step.selector(), step.choice()).ifPresent(this::record);
+            case CHANGE_CLUSTER ->
+                cluster.change(step.selector(), step.choice()).ifPresent(this::record);
         }
     }
 
@@ -283,11 +286,12 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     private KvReply newReply(Message request, ScriptedStep<Kind> step) {
-        List<String> servers = directory.groupOf(request.to().text()).servers();
+        List<String> servers = cluster.groupOf(request.to().text()).servers();
         if (!hasReachedOwner(request) && step.choice() % 12 < 4) {
             return wrongGroup();
         }
-        String member = servers.get(step.amount() % servers.size());
+        int hintedServer = step.amount() % servers.size();
+        String member = servers.get(hintedServer);
         List<String> hints =
                 List.of("", "", member, member, member, member, request.to().text());
         return switch (step.choice() % 12) {
@@ -309,8 +313,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
      * because its first fields are the same.
      */
     private boolean hasReachedOwner(Message request) {
-        return directory.isResponsible(
-                directory.groupOf(request.to().text()),
+        return cluster.isResponsible(
+                cluster.groupOf(request.to().text()),
                 request.parse(KvRequest.parser()).getCommand());
     }
 
@@ -337,7 +341,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     /** Ends all faults. All pending commands and one new command must complete. Then the client must stop sending. */
     private void recoverAndCheckLiveness() {
-        directory.recover();
+        cluster.recover();
         record("From now on, the last server of each group is the leader, and all servers reply.");
         requests.clear();
         replyUntilDone();
@@ -365,7 +369,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     private KvReply correctReply(Message request) {
-        List<String> servers = directory.groupOf(request.to().text()).servers();
+        List<String> servers = cluster.groupOf(request.to().text()).servers();
         String leader = servers.get(servers.size() - 1);
         if (!request.to().text().equals(leader)) {
             return notLeader(leader);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * and join again with another server. The client under test queries the config servers with a scripted
  * {@link ConfigClient}, so that it is known which configurations it has received.
  */
-final class RoutedGroups implements ServerDirectory {
+final class RoutedGroups implements ScriptedCluster {
     private static final long MILLI = 1_000;
     private static final int BUCKETS = 4;
     private static final long LAST_GID = 5_000_000_000L;

@@ -637,7 +637,7 @@ final class ShardJudge implements Observer {
                             || requestedDeletions.contains(handover)
                             || isReplaced(state, handover),
                     Property.HANDOVER,
-                    () -> facts + ", but the group must keep the frozen copy until the next owner has all data");
+                    () -> facts + ", but the group must keep the frozen copy until the new owner has all data");
         }
     }
 

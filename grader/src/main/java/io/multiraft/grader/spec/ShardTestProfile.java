@@ -218,7 +218,7 @@ public enum ShardTestProfile {
 
     /**
      * Group 1 loses a bucket, gains it, and loses it again. A server lags from the first loss on, and becomes the
-     * leader before the next owner has pulled the second frozen copy.
+     * leader before the new owner has pulled the second frozen copy.
      */
     private static void addMovesWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int bucket = random.nextInt(CHOICES);

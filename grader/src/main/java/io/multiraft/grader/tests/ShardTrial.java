@@ -68,7 +68,7 @@ public final class ShardTrial extends Trial {
 
     /** Like {@link #runRandomSteps}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
-        execute(ClientModelTest.randomRouting(implementations().shardClient(), seed()));
+        execute(ClientModelTest.randomForShardClient(implementations().shardClient(), seed()));
     }
 
     /**

@@ -78,14 +78,14 @@ public abstract class Trial {
         }
     }
 
-    /** Records what happens in the run, in words. The list may still grow while the run continues. */
+    /** Registers the run's human-readable transcript. The caller may keep appending to the list while the run continues. */
     protected final void recordTranscript(List<String> transcript) {
         context.metrics().setTranscript(transcript);
     }
 
-    /** Executes a random sequence of events. If it fails, the report shows a shortened sequence with the same failure. */
-    protected final void execute(RandomSteps<?> steps) {
-        steps.execute(
+    /** Executes the random input of a model-based test. If it fails, the report shows a shorter input that fails, too. */
+    protected final void execute(RandomSteps<?> input) {
+        input.execute(
                 test -> {
                     test.simulation().ifPresent(this::addSimulation);
                     recordTranscript(test.transcript());

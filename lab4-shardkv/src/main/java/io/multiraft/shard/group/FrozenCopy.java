@@ -4,11 +4,11 @@ package io.multiraft.shard.group;
 import io.multiraft.config.Config;
 
 /**
- * Describes the copy of a bucket that a group keeps, unchanged, from the time when it loses the bucket until the next
+ * Describes the copy of a bucket that a group keeps, unchanged, from the time when it loses the bucket until the new
  * owner has pulled the data.
  *
  * @param version version of the configuration with which the group lost the bucket
- * @param nextGid gid of the next owner; {@link Config#UNASSIGNED} if no group has owned the bucket since
+ * @param nextGid gid of the new owner; {@link Config#UNASSIGNED} if no group has owned the bucket since
  */
 public record FrozenCopy(long version, long nextGid) {
 

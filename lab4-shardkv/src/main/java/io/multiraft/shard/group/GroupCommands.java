@@ -9,7 +9,7 @@ import io.multiraft.config.ConfigEncoding;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.shard.record.GroupCommand;
 import io.multiraft.shard.record.HandoverRecord;
-import io.multiraft.shard.record.Nothing;
+import io.multiraft.shard.record.NoOp;
 import io.multiraft.shard.rpc.Chunk;
 
 /** Encodes and decodes the commands in a group's log. */
@@ -50,7 +50,7 @@ public final class GroupCommands {
     /** A command that changes nothing. When it is committed, all entries before it are committed too. */
     public static ByteString noOp() {
         return GroupCommand.newBuilder()
-                .setNothing(Nothing.getDefaultInstance())
+                .setNoOp(NoOp.getDefaultInstance())
                 .build()
                 .toByteString();
     }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 /**
  * Identifies the transfer of a bucket from one owner to the next.
  *
- * @param version version of the configuration with which the previous owner lost the bucket. The next owner may gain
+ * @param version version of the configuration with which the previous owner lost the bucket. The new owner may gain
  *     the bucket with a later version, if no group owns it in between.
  */
 public record Handover(int bucket, long version) implements Comparable<Handover> {

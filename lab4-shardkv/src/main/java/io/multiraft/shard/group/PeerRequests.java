@@ -90,7 +90,7 @@ public final class PeerRequests<K extends Comparable<K>> {
      * not fail, then the others, beginning with the one that failed first. Without this order, requests that fail again
      * and again could use up the limit, and the others would never be sent.
      */
-    public Iterable<K> inTurn(Collection<K> keys) {
+    public Iterable<K> inRoundRobinOrder(Collection<K> keys) {
         return () -> Stream.concat(
                         keys.stream().filter(key -> !failures.containsKey(key)),
                         failures.keySet().stream().filter(keys::contains))

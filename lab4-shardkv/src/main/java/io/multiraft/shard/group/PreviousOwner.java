@@ -6,7 +6,7 @@ import io.multiraft.shard.record.PreviousOwnerRecord;
 import java.util.List;
 
 /**
- * The previous owner of a bucket, from which the next owner pulls the data.
+ * The previous owner of a bucket, from which the new owner pulls the data.
  *
  * @param gid gid of the previous owner
  * @param version version of the configuration with which it lost the bucket

@@ -77,10 +77,10 @@ class PeerRequestsTest {
         Attempt second = startAttempt(2, 0).orElseThrow();
         requests.fail(2, second, "NOT_YET");
         requests.fail(1, first, "NOT_YET");
-        assertThat(requests.inTurn(List.of(1, 2, 3, 4))).containsExactly(3, 4, 2, 1);
+        assertThat(requests.inRoundRobinOrder(List.of(1, 2, 3, 4))).containsExactly(3, 4, 2, 1);
         requests.expireAttempts(0);
         requests.complete(2, startAttempt(2, 0).orElseThrow());
-        assertThat(requests.inTurn(List.of(1, 2, 3, 4))).containsExactly(2, 3, 4, 1);
+        assertThat(requests.inRoundRobinOrder(List.of(1, 2, 3, 4))).containsExactly(2, 3, 4, 1);
     }
 
     @Test

@@ -19,8 +19,8 @@ import java.util.Optional;
  *
  * @param version version of the configuration with which the group last gained or lost the bucket; without meaning if
  *     the status is {@code ABSENT}
- * @param frozenCopy the copy that the group keeps for the next owner after it has lost the bucket. If the group gains
- *     the bucket again and must pull newer data, the first chunk replaces the copy: by then, the next owner has
+ * @param frozenCopy the copy that the group keeps for the new owner after it has lost the bucket. If the group gains
+ *     the bucket again and must pull newer data, the first chunk replaces the copy: by then, the new owner has
  *     received all of it.
  * @param previousOwner the group that has the data if the status is {@code PULLING}; the last owner if no group owns
  *     the bucket now, unless that was this group; otherwise empty
@@ -55,7 +55,7 @@ record BucketMetadata(
      * The metadata in group {@code gid} after a change of the owner. Call this only if the current status is not
      * {@code PULLING}.
      */
-    BucketMetadata afterMove(BucketOwners move, long gid) {
+    BucketMetadata afterOwnerChange(BucketOwners move, long gid) {
         // region 4B | return move.to() == gid ? serving(id, move.version()) : absent(id);
         if (is(BucketStatus.PULLING)) {
             throw new IllegalStateException("bucket " + id + " cannot change its owner while it is pulled: " + move);

@@ -50,7 +50,7 @@ final class BucketPuller {
     void sendRequests() {
         // region 4B |
         for (long gid : group.bucketsToPull().gids()) {
-            for (int id : requests.inTurn(group.bucketsToPull().get(gid))) {
+            for (int id : requests.inRoundRobinOrder(group.bucketsToPull().get(gid))) {
                 if (requests.isAtLimit(gid)) {
                     break;
                 }

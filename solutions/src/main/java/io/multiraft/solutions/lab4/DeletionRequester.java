@@ -49,7 +49,7 @@ final class DeletionRequester {
         // region 4D |
         GroupMultimap<Handover> deletions = group.pendingDeletions().byGroup();
         for (long gid : deletions.gids()) {
-            for (Handover handover : requests.inTurn(deletions.get(gid))) {
+            for (Handover handover : requests.inRoundRobinOrder(deletions.get(gid))) {
                 if (requests.isAtLimit(gid)) {
                     break;
                 }

@@ -156,7 +156,7 @@ final class GroupState {
         for (int id = 0; id < curConfig.buckets().size(); id++) {
             BucketOwners move = BucketOwners.of(id, previous, curConfig);
             if (move.changesOwner()) {
-                put(bucket(id).afterMove(move, gid), state);
+                put(bucket(id).afterOwnerChange(move, gid), state);
             }
         }
         // endregion

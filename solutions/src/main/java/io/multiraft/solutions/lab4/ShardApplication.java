@@ -47,7 +47,7 @@ final class ShardApplication implements Application<GroupCommand> {
             case DELETE -> group.deleteFrozenCopy(GroupCommands.handoverOf(command.getDelete()), state);
             case COMPLETE_DELETION ->
                 group.completeDeletion(GroupCommands.handoverOf(command.getCompleteDeletion()), state);
-            case NOTHING, COMMAND_NOT_SET -> {}
+            case NO_OP, COMMAND_NOT_SET -> {}
         }
         // only the commands of clients have sessions, so it does not matter whether the reply is recorded
         return ExecutionResult.recorded(ByteString.EMPTY);

@@ -96,7 +96,8 @@ class ProgressTest {
 
     @Test
     void onlyLostEntriesAreSentAgain() {
-        Progress follower = followerWithRequestsInFlight(3); // the last one is lost; a heartbeat after it is rejected
+        Progress follower =
+                followerWithRequestsInFlight(3); // the last one is lost, so the follower rejects a heartbeat
         follower.recordRejection(3, 3);
         assertThat(follower.nextIndex()).isEqualTo(3);
         assertThat(follower.isPaused()).isFalse();
@@ -115,19 +116,19 @@ class ProgressTest {
 
     @Property(seed = "20261125")
     void nextIndexIsAlwaysGreaterThanMatchIndex(
-            @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 5999) Integer> steps) {
+            @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 5999) Integer> encodedActions) {
         Progress follower = new Progress(PEER, 30);
         long previousMatchIndex = 0;
-        for (int step : steps) {
-            long index = step / 10 % 20; // an acknowledged index may be higher than nextIndex
-            switch (step % 10) {
+        for (int encodedAction : encodedActions) {
+            long index = encodedAction / 10 % 20; // any index from 0 to 19, which may exceed nextIndex
+            switch (encodedAction % 10) {
                 case 0, 1, 2 -> follower.recordMatch(index);
-                case 3, 4 -> follower.recordRejection(follower.nextIndex() - 1, step % 25);
-                case 5 -> follower.recordRejection(index, step % 25);
+                case 3, 4 -> follower.recordRejection(follower.nextIndex() - 1, encodedAction % 25);
+                case 5 -> follower.recordRejection(index, encodedAction % 25);
                 default -> {
                     if (!follower.isPaused() && follower.nextIndex() <= 30) {
                         long remaining = 31 - follower.nextIndex();
-                        follower.recordSent((int) Math.min(1 + step / 10 % 20, remaining));
+                        follower.recordSent((int) Math.min(1 + encodedAction / 10 % 20, remaining));
                     }
                 }
             }

@@ -27,7 +27,7 @@ class BucketMetadataTest {
 
     /** Changes the owner of the bucket in the next version of the configuration. */
     private BucketMetadataTest move(long from, long to) {
-        bucket = bucket.afterMove(new BucketOwners(++version, from, from == 0 ? List.of() : ADDRESSES, to), 1);
+        bucket = bucket.afterOwnerChange(new BucketOwners(++version, from, from == 0 ? List.of() : ADDRESSES, to), 1);
         assertThat(BucketEncoding.decode(7, BucketEncoding.encode(bucket))).isEqualTo(bucket);
         return this;
     }
@@ -64,7 +64,7 @@ class BucketMetadataTest {
     }
 
     @Test
-    void aLostBucketIsFrozenForTheNextOwner() {
+    void aLostBucketIsFrozenForTheNewOwner() {
         move(0, 1).move(1, 2);
         assertThat(bucket.status()).isEqualTo(BucketStatus.FROZEN);
         assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 2));

@@ -201,7 +201,7 @@ class ShardClusterTest {
         cluster.joinWithoutRebalance(2);
         String key = cluster.keyOf(5);
         cluster.append(key, "a");
-        // group 1 executes the command, but the reply is lost; the client repeats the command at the next owner
+        // group 1 executes the command, but the reply is lost; the client repeats the command at the new owner
         List<KvResult> results = new ArrayList<>();
         cluster.dropMessagesTo("client");
         cluster.submit("client", Operation.APPEND, key, "b", results::add);

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * Checks that no write is lost, repeated, or executed by the wrong group while buckets move. The oracle sees every
  * write that a server executes, and the values that the write has found.
  *
- * <p>The first server that applies an entry represents its group. A group sends a bucket to the next owner only after
+ * <p>The first server that applies an entry represents its group. A group sends a bucket to the new owner only after
  * one of its servers has applied all writes to the bucket. The oracle therefore sees the writes of all groups to a
  * bucket in a single order. Each write must take effect once, in the group that owns the bucket, and must find the data
  * that the earlier writes have left.
@@ -265,7 +265,7 @@ public final class BucketOracle implements Observer {
                     + bucket.lastWrite.get().configVersion() + ".";
         }
         return sentVersion > 0
-                ? " The group had lost the bucket with version " + sentVersion + " and sent data to the next owner."
+                ? " The group had lost the bucket with version " + sentVersion + " and sent data to the new owner."
                 : "";
     }
 

@@ -35,16 +35,16 @@ public final class ShardTriggerEvents implements Observer {
      */
     public static final String CHUNK_REQUESTED_OR_CONFIRMED = "part-asked";
 
-    /** The next owner receives a chunk of a bucket; the event is announced for the receiver. */
+    /** The new owner receives a chunk of a bucket; the event is announced for the receiver. */
     public static final String CHUNK_RECEIVED = "part-arrived";
 
-    /** The next owner receives the last chunk of a bucket; the event is announced for the receiver. */
+    /** The new owner receives the last chunk of a bucket; the event is announced for the receiver. */
     public static final String LAST_CHUNK_RECEIVED = "last-part-arrived";
 
     /** The previous owner receives a Delete request; the event is announced for the receiver. */
     public static final String DELETE_REQUESTED = "delete-asked";
 
-    /** The next owner receives the reply that a bucket has been deleted; the event is announced for the receiver. */
+    /** The new owner receives the reply that a bucket has been deleted; the event is announced for the receiver. */
     public static final String DELETE_CONFIRMED = "delete-confirmed";
 
     /** All events. */
@@ -77,15 +77,15 @@ public final class ShardTriggerEvents implements Observer {
         return switch (event) {
             case CONFIG_RECEIVED -> "a server received a newer configuration";
             case CHUNK_REQUESTED_OR_CONFIRMED -> "the previous owner received a message about a chunk";
-            case CHUNK_RECEIVED -> "the next owner received a chunk of a bucket";
-            case LAST_CHUNK_RECEIVED -> "the next owner received the last chunk of a bucket";
+            case CHUNK_RECEIVED -> "the new owner received a chunk of a bucket";
+            case LAST_CHUNK_RECEIVED -> "the new owner received the last chunk of a bucket";
             case DELETE_REQUESTED -> "the previous owner received a Delete request";
-            case DELETE_CONFIRMED -> "the next owner received the reply to a Delete request";
+            case DELETE_CONFIRMED -> "the new owner received the reply to a Delete request";
             default -> throw new IllegalArgumentException("unknown event: " + event);
         };
     }
 
-    /** Number of chunks that next owners have received. */
+    /** Number of chunks that new owners have received. */
     public long chunksReceived() {
         return chunksReceived;
     }

@@ -13,18 +13,18 @@ import javax.lang.model.SourceVersion;
 
 /**
  * Fingerprints of the code of one submission: hashes of short sequences of tokens, selected by the winnowing algorithm
- * of Schleimer, Wilkerson and Aiken (SIGMOD 2003). If two submissions share a sequence of {@link #GUARANTEED_TOKENS}
+ * of Schleimer, Wilkerson and Aiken (SIGMOD 2003). If two submissions share a sequence of {@link #GUARANTEED_MATCH_LENGTH}
  * tokens, they also share a fingerprint.
  */
 final class Fingerprints {
     /** Number of tokens in each sequence. Shorter sequences occur in unrelated programs, too. */
     private static final int SEQUENCE_TOKENS = 25;
 
-    /** Of this many successive sequences, at least one becomes a fingerprint. */
+    /** Window size: each window of consecutive sequences contributes one fingerprint. */
     private static final int WINDOW_SEQUENCES = 12;
 
-    /** Copies of at least this length are always found. */
-    static final int GUARANTEED_TOKENS = SEQUENCE_TOKENS + WINDOW_SEQUENCES - 1;
+    /** Copied passages of at least this many tokens are always found. */
+    static final int GUARANTEED_MATCH_LENGTH = SEQUENCE_TOKENS + WINDOW_SEQUENCES - 1;
 
     private final Map<Long, Place> places = new HashMap<>();
 

@@ -117,7 +117,7 @@ final class Lab4GarbageTests {
         cluster.group(2).restartAll();
         cluster.runMillis(3_000);
         cluster.expectHandedOverDataDeleted(
-                "a new leader of the next owner must find the pending deletions in the replicated state, and send"
+                "a new leader of the new owner must find the pending deletions in the replicated state, and send"
                         + " the lost Delete requests again");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
@@ -198,7 +198,7 @@ final class Lab4GarbageTests {
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
     }
 
-    @Graded(step = "4D", points = 2, title = "a bucket is deleted only after the next owner has received it", runs = 10)
+    @Graded(step = "4D", points = 2, title = "a bucket is deleted only after the new owner has received it", runs = 10)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
         ShardOptions options = ShardOptions.DEFAULT
                 .withChunkBytes(60)
@@ -213,7 +213,7 @@ final class Lab4GarbageTests {
             String event =
                     round % 2 == 0 ? ShardTriggerEvents.LAST_CHUNK_RECEIVED : ShardTriggerEvents.DELETE_REQUESTED;
             long delayMicros = delaysMicros[trial.random().nextInt(delaysMicros.length)];
-            // in the first two rounds, the next owner crashes; in the last two, the previous owner
+            // in the first two rounds, the new owner crashes; in the last two, the previous owner
             String group = ShardCluster.selector(round == 0 || round == 3 ? 2 : 1);
             cluster.injectFault(
                     3_000 * MS,
@@ -229,7 +229,7 @@ final class Lab4GarbageTests {
             cluster.appendToAllBuckets(client);
         }
         cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
-        cluster.expectAllWrites(client, "a previous owner must keep a bucket until the next owner has received it");
+        cluster.expectAllWrites(client, "a previous owner must keep a bucket until the new owner has received it");
     }
 
     private static long countDeletes(ShardCluster cluster) {

@@ -63,7 +63,7 @@ final class Lab4MigrationTests {
         cluster.expect(
                 cluster.handovers() > 0,
                 Property.HANDOVER,
-                () -> "The next owner of a bucket must execute writes to it, but no bucket was written after a move");
+                () -> "The new owner of a bucket must execute writes to it, but no bucket was written after a move");
     }
 
     @Graded(step = "4B", points = 3, title = "a bucket is transferred completely in several chunks", runs = 3)
@@ -280,7 +280,7 @@ final class Lab4MigrationTests {
                         + cluster.latestConfig().version() + ", but an append to " + key + " returned "
                         + append);
         cluster.join(3);
-        cluster.awaitSettled("the last owners must keep all unassigned buckets for the next owner");
+        cluster.awaitSettled("the last owners must keep all unassigned buckets for the new owner");
         cluster.await(Duration.ofSeconds(10), append::isDone);
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "group 3 must receive all data of groups 1 and 2");
@@ -290,7 +290,7 @@ final class Lab4MigrationTests {
         cluster.expectAllWrites(client, "group 3 must keep the data of all buckets");
         cluster.leave(3);
         cluster.join(2, 1);
-        cluster.awaitSettled("the last owner must keep all unassigned buckets for the next owner");
+        cluster.awaitSettled("the last owner must keep all unassigned buckets for the new owner");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "groups 1 and 2 must receive all data of group 3");
         expectBucketsMoved(cluster);

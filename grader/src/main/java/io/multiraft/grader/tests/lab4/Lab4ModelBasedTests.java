@@ -60,7 +60,7 @@ final class Lab4ModelBasedTests {
     @Graded(
             step = "4D",
             points = 3,
-            title = "in every order of events, frozen copies are deleted when the next owner has the buckets",
+            title = "in every order of events, frozen copies are deleted when the new owner has the buckets",
             runs = 200,
             hasRandomRuns = true)
     void frozenCopiesAreDeletedWhenTheNextOwnerHasThem(ShardTrial trial) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * The scripted servers in a {@link ClientModelTest}, and what the client under test knows about them. In lab 2, all
  * servers belong to a single group. In lab 4, the client must find the right group, see {@link RoutedGroups}.
  */
-interface ServerDirectory {
+interface ScriptedCluster {
 
     /** The name of a group, and the addresses of its servers. */
     record Group(String name, List<String> servers) {}
@@ -67,7 +67,7 @@ interface ServerDirectory {
     void recover();
 
     /** The servers of lab 2: one group, which each client knows. */
-    record SingleGroup(KvClientFactory factory, List<Address> servers) implements ServerDirectory {
+    record SingleGroup(KvClientFactory factory, List<Address> servers) implements ScriptedCluster {
         private static final long START_DELAY = 20_000;
 
         private Group group() {
