@@ -76,7 +76,7 @@ final class CheckCommand implements Callable<Integer> {
         DiagramWriter diagrams = new DiagramWriter();
         diagrams.createFolder();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "recorded", ""));
+        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "expected steps", ""));
         long startNanos = System.nanoTime();
         List<String> different = new ArrayList<>();
         for (Case testCase : cases) {
@@ -203,6 +203,6 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     private static String row(Object... columns) {
-        return String.format(Locale.ROOT, "%-24s %-18s %5s  %-10s %-10s %10s %10s%s", columns);
+        return String.format(Locale.ROOT, "%-24s %-18s %5s  %-10s %-10s %10s %14s%s", columns);
     }
 }

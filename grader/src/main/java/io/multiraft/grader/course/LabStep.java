@@ -31,7 +31,7 @@ public record LabStep(String name, String title, String handout) {
             new LabStep("4A", "buckets and routing", "docs/lab4-shardkv.md#4a-buckets-and-routing"),
             new LabStep("4B", "migration", "docs/lab4-shardkv.md#4b-migration"),
             new LabStep("4C", "availability", "docs/lab4-shardkv.md#4c-availability"),
-            new LabStep("4D", "garbage", "docs/lab4-shardkv.md#4d-garbage"));
+            new LabStep("4D", "garbage collection", "docs/lab4-shardkv.md#4d-garbage-collection"));
 
     /**
      * The step with this name; upper and lower case are equivalent.

@@ -40,7 +40,7 @@ final class Reconfigurer implements AutoCloseable {
     private static final int MIN_PAUSE_MILLIS = 300;
     private static final int MAX_PAUSE_MILLIS = 4_000;
 
-    /** The pause is short if no group has joined, because then the system serves no keys. */
+    /** The pause is short while the configuration has no groups, because then the system serves no keys. */
     private static final int MAX_PAUSE_WITHOUT_GROUPS_MILLIS = 1_000;
 
     private static final int NO_PAUSE_PERMILLE = 250;
@@ -86,8 +86,8 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     /**
-     * Number of changes by kind; also {@code migrations}, the number of changes that moved buckets from one group to
-     * another, and {@code buckets-moved}, the number of these buckets.
+     * Returns the counters. {@code join}, {@code leave} and {@code move} count the changes of each kind.
+     * {@code migrations} counts the changes that moved buckets between groups, and {@code buckets-moved} the buckets.
      */
     synchronized Map<String, Long> counts() {
         return new LinkedHashMap<>(counts);
@@ -192,7 +192,8 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     /**
-     * Executes a command and logs its effect. If there is no result, a query shows whether the command has taken effect
+     * Executes a command and logs its effect. If the client gives up, only a query of the configuration
+     * shows whether the command has taken effect
      * so far; it may still take effect later.
      */
     private void execute(String kind, ConfigCommand command, String description) {

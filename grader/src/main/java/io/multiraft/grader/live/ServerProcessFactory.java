@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Creates the processes of servers. Each server listens at a free port and is reached only through proxies.
- * Clients use one proxy for each server, whose address also identifies the server in {@code --peers}.
+ * Each server has one proxy for clients. That proxy's address also identifies the server in {@code --peers}.
  * Traffic between servers goes through other proxies:
  * {@code --route A=B} tells a server to reach its peer A through the proxy B.
  */
@@ -34,14 +34,14 @@ final class ServerProcessFactory {
      * @param arguments arguments of {@code ./lab} that select the kind of server
      * @param layers layers whose code the server runs
      * @param group group of the server
-     * @param peers names of all servers to which it connects; may contain its own
+     * @param routeTargets names of the servers that this server connects to; its own name is ignored
      */
     ServerProcess create(
             String name,
             List<String> arguments,
             List<Layer> layers,
             ProcessGroup group,
-            List<String> peers,
+            List<String> routeTargets,
             Links links) {
         List<String> command = new ArrayList<>(setup.labCommand());
         command.addAll(arguments);
@@ -50,7 +50,7 @@ final class ServerProcessFactory {
         command.addAll(List.of("--listen", "127.0.0.1:0", "--until-eof"));
         command.addAll(List.of("--data", folder.dataDirectory(name).toString()));
         command.addAll(List.of("--compact-after", Long.toString(schedule.compactAfterBytes())));
-        peers.stream()
+        routeTargets.stream()
                 .filter(other -> !other.equals(name))
                 .forEach(other -> command.addAll(
                         List.of("--route", address(other, links) + "=" + links.proxyAddress(name, other))));

@@ -35,7 +35,7 @@ public final class VariantEvaluation {
         try {
             return evaluation.evaluate();
         } catch (BadPatchException e) {
-            return evaluation.verdict(Status.BAD_PATCH, e.getMessage());
+            return evaluation.result(Status.BAD_PATCH, e.getMessage());
         }
     }
 
@@ -44,7 +44,7 @@ public final class VariantEvaluation {
         for (TestCase test : runner.tests(variant)) {
             run(test, classes);
         }
-        return verdict(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");
+        return result(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");
     }
 
     private void run(TestCase test, CompiledLayers classes) {
@@ -63,7 +63,7 @@ public final class VariantEvaluation {
                 .ifPresent(shortfall -> falseAlarms.add(new FalseAlarm(test.name(), null, 0, shortfall)));
     }
 
-    private VariantResult verdict(Status status, String reason) {
+    private VariantResult result(Status status, String reason) {
         return new VariantResult(
                 variant.id(),
                 variant.lab(),

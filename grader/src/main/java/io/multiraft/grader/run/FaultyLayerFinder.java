@@ -32,7 +32,7 @@ final class FaultyLayerFinder {
 
     /**
      * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer
-     * that the test's lab adds, for example {@code kv} for lab 2.
+     * that students write in this test's lab, for example {@code kv} for lab 2.
      *
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
@@ -52,7 +52,8 @@ final class FaultyLayerFinder {
                     .findFirst()
                     .orElseGet(() -> Layer.firstOf(planned.test().lab()).label());
         } catch (ImplementationException e) {
-            return Layer.firstOf(planned.test().lab()).label(); // this repository has no reference
+            return Layer.firstOf(planned.test().lab())
+                    .label(); // this repository does not contain the reference solution
         }
     }
 

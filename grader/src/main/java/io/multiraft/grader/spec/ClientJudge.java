@@ -92,7 +92,7 @@ final class ClientJudge implements Observer {
 
     /** The client gets a command. */
     void submitted(ClientCommand command) {
-        if (current().isEmpty()) {
+        if (pendingCommand().isEmpty()) {
             currentSince = simulation.nowMicros();
             lastActivity = currentSince;
         }
@@ -100,7 +100,7 @@ final class ClientJudge implements Observer {
     }
 
     /** The command that the client works on: the first one without a result. */
-    Optional<ClientCommand> current() {
+    Optional<ClientCommand> pendingCommand() {
         return commands.stream().filter(command -> command.result().isEmpty()).findFirst();
     }
 
@@ -149,7 +149,7 @@ final class ClientJudge implements Observer {
                 Property.RPC_BUDGET,
                 () -> "c1 sends " + command.name() + " again, although it has reported its result, "
                         + command.result().orElseThrow());
-        ClientCommand current = current().orElseThrow();
+        ClientCommand current = pendingCommand().orElseThrow();
         Violation.unless(
                 command == current,
                 Property.EXACTLY_ONCE,
@@ -448,7 +448,7 @@ final class ClientJudge implements Observer {
                 () -> "c1 must send its command to " + expectedServer.orElseThrow()
                         + " immediately, because a server has named it as the leader. But it did not do this within "
                         + IMMEDIATELY / MILLI + " ms");
-        current().ifPresent(command -> checkProgress(command, now));
+        pendingCommand().ifPresent(command -> checkProgress(command, now));
     }
 
     private void checkProgress(ClientCommand command, long now) {

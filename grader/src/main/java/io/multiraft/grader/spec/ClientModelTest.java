@@ -55,8 +55,8 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
     private static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
 
-    /** A client must take its timeouts from the options, so they are not the same in all tests. */
-    private static final KvClientOptions OTHER_OPTIONS =
+    /** Some runs use different timeouts, to catch clients that hard-code them. */
+    private static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
             new KvClientOptions(Duration.ofMillis(100), Duration.ofMillis(60), Duration.ofSeconds(2));
 
     /** What happens in a step. A kind that is listed several times in {@link #KINDS} is more frequent. */
@@ -76,7 +76,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     private static final List<Kind> KINDS = List.of(
             Kind.EXECUTE, Kind.EXECUTE, Kind.REPLY, Kind.REPLY, Kind.REPLY, Kind.LATE_REPLY, Kind.WAIT, Kind.WAIT);
 
-    private static final List<Kind> ROUTING_KINDS = List.of(
+    private static final List<Kind> SHARD_CLIENT_KINDS = List.of(
             Kind.EXECUTE,
             Kind.EXECUTE,
             Kind.REPLY,
@@ -119,9 +119,9 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     /** Generates random steps from {@code seed} to test a client of lab 4. */
     public static RandomSteps<ScriptedStep<Kind>> randomForShardClient(ShardClientFactory factory, long seed) {
         return random(
-                ROUTING_KINDS,
+                SHARD_CLIENT_KINDS,
                 seed,
-                simulation -> new RoutedGroups(factory, simulation, SimRandom.of(seed, 0x434C4E54)));
+                simulation -> new ScriptedShardedCluster(factory, simulation, SimRandom.of(seed, 0x434C4E54)));
     }
 
     private static RandomSteps<ScriptedStep<Kind>> random(
@@ -130,7 +130,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             Simulation simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
             boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
             return new ClientModelTest(
-                    isUsual ? USUAL_OPTIONS : OTHER_OPTIONS, simulation, newCluster.apply(simulation));
+                    isUsual ? USUAL_OPTIONS : SHORT_TIMEOUT_OPTIONS, simulation, newCluster.apply(simulation));
         });
     }
 
@@ -155,12 +155,12 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         public void onSend(Message message) {
             if (!message.isReply()) {
                 requests.add(message);
-                record("c1 sends " + name(message) + " to " + message.to() + ".");
+                record("c1 sends " + commandNameOf(message) + " to " + message.to() + ".");
             }
         }
     }
 
-    private String name(Message request) {
+    private String commandNameOf(Message request) {
         return commands.stream()
                 .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
                 .findFirst()
@@ -214,23 +214,23 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     // ==== Steps ======================================================================================================
 
-    /** Executes a step. Its three components other than the kind are random numbers, which determine the details. */
+    /** Executes a step. Its selector, choice and amount are random numbers whose meaning depends on its kind. */
     private void execute(ScriptedStep<Kind> step) {
         switch (step.kind()) {
             case EXECUTE -> {
                 byte[] followUps = {(byte) (step.choice() % 3 == 0 ? 1 + step.amount() % 2 : 0)};
                 simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(followUps), ignored -> {});
-                run(MILLI);
+                advanceAndCheck(MILLI);
             }
             case REPLY -> reply(requests.size() - 1, step);
             case LATE_REPLY -> reply(requests.isEmpty() ? -1 : step.selector() % requests.size(), step);
-            case WAIT -> run(WAITS[step.amount() % WAITS.length] * MILLI);
+            case WAIT -> advanceAndCheck(WAITS[step.amount() % WAITS.length] * MILLI);
             case CHANGE_CLUSTER ->
                 cluster.change(step.selector(), step.choice()).ifPresent(this::record);
         }
     }
 
-    private void run(long micros) {
+    private void advanceAndCheck(long micros) {
         simulation.runUntil(simulation.nowMicros() + micros);
         judge.checkProgress();
         completed.forEach(command -> judge.judgeResult(command, simulation.nowMicros()));
@@ -254,7 +254,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         Message previous = rejected;
         for (int i = 0; i < 3 && !requests.isEmpty(); i++) {
             Message latest = requests.get(requests.size() - 1);
-            if (latest.sentMicros() < since || !name(latest).equals(name(rejected))) {
+            if (latest.sentMicros() < since || !commandNameOf(latest).equals(commandNameOf(rejected))) {
                 return;
             }
             requests.remove(latest);
@@ -264,10 +264,10 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     private void reply(Message request, KvReply reply) {
-        record(request.to() + " replies " + describe(reply) + " to " + name(request) + ", which c1 sent "
+        record(request.to() + " replies " + describe(reply) + " to " + commandNameOf(request) + ", which c1 sent "
                 + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms ago.");
         peer(request.to().text()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
-        run(2 * MILLI);
+        advanceAndCheck(2 * MILLI);
     }
 
     private ScriptedPeer peer(String server) {
@@ -346,7 +346,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         requests.clear();
         replyUntilDone();
         simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(new byte[] {0}), ignored -> {});
-        run(MILLI);
+        advanceAndCheck(MILLI);
         replyUntilDone();
         ClientCommand last = commands.get(commands.size() - 1);
         if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {
@@ -354,12 +354,12 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
                     Property.LIVENESS,
                     "c1 gives up " + last.name() + " (" + gaveUp.reason() + "), although all servers reply");
         }
-        run(options.deadline().toNanos() / 1_000 + 100 * MILLI);
+        advanceAndCheck(options.deadline().toNanos() / 1_000 + 100 * MILLI);
     }
 
     private void replyUntilDone() {
-        while (judge.current().isPresent()) {
-            run(2 * MILLI);
+        while (judge.pendingCommand().isPresent()) {
+            advanceAndCheck(2 * MILLI);
             List<Message> arrived = List.copyOf(requests);
             requests.clear();
             for (Message request : arrived) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The scripted servers in a {@link ClientModelTest}, and what the client under test knows about them. In lab 2, all
- * servers belong to a single group. In lab 4, the client must find the right group, see {@link RoutedGroups}.
+ * servers belong to a single group. In lab 4, the client must find the right group, see {@link ScriptedShardedCluster}.
  */
 interface ScriptedCluster {
 

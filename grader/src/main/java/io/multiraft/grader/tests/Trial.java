@@ -64,7 +64,7 @@ public abstract class Trial {
      * Follows a random fault schedule, or the one that was given for this run.
      *
      * @param scheduleFor returns the random schedule for a seed
-     * @param newRun creates the run that follows a schedule
+     * @param newRun creates the {@link ScheduledRun} that injects the faults of a schedule
      */
     protected final void followSchedule(LongFunction<Schedule> scheduleFor, Function<Schedule, ScheduledRun> newRun) {
         Schedule schedule = context.givenSchedule().orElseGet(() -> scheduleFor.apply(seed()));

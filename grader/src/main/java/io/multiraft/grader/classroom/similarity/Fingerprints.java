@@ -18,17 +18,17 @@ import javax.lang.model.SourceVersion;
  */
 final class Fingerprints {
     /** Number of tokens in each sequence. Shorter sequences occur in unrelated programs, too. */
-    private static final int SEQUENCE_TOKENS = 25;
+    private static final int TOKENS_PER_SEQUENCE = 25;
 
     /** Window size: each window of consecutive sequences contributes one fingerprint. */
-    private static final int WINDOW_SEQUENCES = 12;
+    private static final int SEQUENCES_PER_WINDOW = 12;
 
     /** Copied passages of at least this many tokens are always found. */
-    static final int GUARANTEED_MATCH_LENGTH = SEQUENCE_TOKENS + WINDOW_SEQUENCES - 1;
+    static final int GUARANTEED_MATCH_LENGTH = TOKENS_PER_SEQUENCE + SEQUENCES_PER_WINDOW - 1;
 
     private final Map<Long, Place> places = new HashMap<>();
 
-    /** Where a fingerprint is: the lines of its tokens. */
+    /** The file and the lines that a fingerprint covers. */
     record Place(String file, int firstLine, int lastLine) {}
 
     /** Adds the fingerprints of {@code file}, except for {@code excluded} ones. */
@@ -36,13 +36,13 @@ final class Fingerprints {
         List<Token> tokens = normalizedTokens(source);
         long[] hashes = hashes(tokens);
         int lastSelected = -1;
-        for (int window = 0; window + WINDOW_SEQUENCES <= hashes.length; window++) {
+        for (int window = 0; window + SEQUENCES_PER_WINDOW <= hashes.length; window++) {
             int selected = window;
-            for (int i = window; i < window + WINDOW_SEQUENCES; i++) {
+            for (int i = window; i < window + SEQUENCES_PER_WINDOW; i++) {
                 selected = hashes[i] <= hashes[selected] ? i : selected;
             }
             if (selected != lastSelected && !excluded.contains(hashes[selected])) {
-                Token last = tokens.get(selected + SEQUENCE_TOKENS - 1);
+                Token last = tokens.get(selected + TOKENS_PER_SEQUENCE - 1);
                 places.putIfAbsent(
                         hashes[selected], new Place(file, tokens.get(selected).line() + 1, last.line() + 1));
             }
@@ -86,10 +86,10 @@ final class Fingerprints {
     }
 
     private static long[] hashes(List<Token> tokens) {
-        long[] hashes = new long[Math.max(0, tokens.size() - SEQUENCE_TOKENS + 1)];
+        long[] hashes = new long[Math.max(0, tokens.size() - TOKENS_PER_SEQUENCE + 1)];
         for (int i = 0; i < hashes.length; i++) {
             long hash = 1125899906842597L;
-            for (Token token : tokens.subList(i, i + SEQUENCE_TOKENS)) {
+            for (Token token : tokens.subList(i, i + TOKENS_PER_SEQUENCE)) {
                 hash = 31 * hash + token.text().hashCode();
             }
             // similar sequences would otherwise have similar hashes

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * and join again with another server. The client under test queries the config servers with a scripted
  * {@link ConfigClient}, so that it is known which configurations it has received.
  */
-final class RoutedGroups implements ScriptedCluster {
+final class ScriptedShardedCluster implements ScriptedCluster {
     private static final long MILLI = 1_000;
     private static final int BUCKETS = 4;
     private static final long LAST_GID = 5_000_000_000L;
@@ -64,7 +64,7 @@ final class RoutedGroups implements ScriptedCluster {
     /** When the last query of the client ended; {@code Long.MAX_VALUE} while one is in progress. */
     private long lastQueryEndMicros;
 
-    RoutedGroups(ShardClientFactory factory, Simulation simulation, SimRandom random) {
+    ScriptedShardedCluster(ShardClientFactory factory, Simulation simulation, SimRandom random) {
         this.factory = factory;
         this.simulation = simulation;
         history.add(Config.initial(BUCKETS));
