@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -120,8 +121,12 @@ final class GitRepository {
                 .put("GIT_CONFIG_GLOBAL", branches.resolve("config").toString());
         builder.environment().put("GIT_CONFIG_NOSYSTEM", "1");
         Process git = builder.start();
-        CompletableFuture<?> exit = git.onExit().orTimeout(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
-        exit.whenComplete((process, timeout) -> git.toHandle().destroyForcibly());
+        AtomicBoolean timedOut = new AtomicBoolean();
+        CompletableFuture.delayedExecutor(timeLimit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {
+                    timedOut.set(true);
+                    git.toHandle().destroyForcibly();
+                });
         try (InputStream archive = new BufferedInputStream(git.getInputStream())) {
             archive.mark(1);
             if (archive.read() < 0) {
@@ -129,7 +134,7 @@ final class GitRepository {
             }
             archive.reset();
             ArchiveReader.readTar(archive, sources);
-            if (exit.isCompletedExceptionally()) {
+            if (timedOut.get()) {
                 throw new IOException("Git has reached the time limit, so files may be missing");
             }
         } finally {
