@@ -344,7 +344,10 @@ final class ClientJudge implements Observer {
         long now = simulation.nowMicros();
         boolean isOnlyHint = lastHintMicros.isEmpty() || now - lastHintMicros.get() > backoff;
         lastHintMicros = Optional.of(now);
-        if (isLatest(command, attempt) && !mayResultFromHint(command, attempt) && isOnlyHint) {
+        if (isLatest(command, attempt)
+                && isAnsweredInTime(attempt)
+                && !mayResultFromHint(command, attempt)
+                && isOnlyHint) {
             expectedServer = Optional.of(reply.getLeaderHint());
             expectedSince = now;
         }
@@ -374,6 +377,11 @@ final class ClientJudge implements Observer {
     private Reaction reactionTo(Attempt attempt, KvReply reply) {
         return ClientSpecification.reaction(
                 reply, attempt.server(), cluster.groupOf(attempt.server()).servers());
+    }
+
+    /** After its timeout, an attempt is over, even if the next one has not begun. The client may ignore its reply. */
+    private boolean isAnsweredInTime(Attempt attempt) {
+        return attempt.repliedMicros() - attempt.sentMicros() < attemptTimeout;
     }
 
     private static boolean isLatest(ClientCommand command, Attempt attempt) {
@@ -472,7 +480,7 @@ final class ClientJudge implements Observer {
                             + idle / MILLI + " ms");
             return;
         }
-        last.get().reply().ifPresent(reply -> {
+        last.get().reply().filter(reply -> isAnsweredInTime(last.get())).ifPresent(reply -> {
             Reaction reaction = reactionTo(last.get(), reply);
             Violation.unless(
                     idle <= IMMEDIATELY || (reaction != Reaction.REPORT_RESULT && reaction != Reaction.GIVE_UP),
@@ -486,8 +494,12 @@ final class ClientJudge implements Observer {
                         .reply()
                         .filter(reply -> reply.getError() == ErrorCode.WRONG_GROUP)
                         .isPresent();
+        if (waitsForConfig) {
+            lastActivity = now; // this time must not count when the config servers run again
+            return;
+        }
         Violation.unless(
-                idle <= 2 * attemptTimeout || waitsForConfig,
+                idle <= 2 * attemptTimeout,
                 Property.LIVENESS,
                 () -> "c1 must try " + command.name()
                         + " again, because it has no result yet. But it has sent nothing for " + idle / MILLI
