@@ -119,15 +119,15 @@ class CheckCommandTest {
     }
 
     @Test
-    void writesPicturesOfViolations() throws IOException {
+    void writesDiagramsOfViolations() throws IOException {
         Files.writeString(folder.resolve("a.txt"), NOT_LINEARIZABLE);
         Files.writeString(folder.resolve("b.txt"), NOT_LINEARIZABLE);
         writeTable("a.txt kv Illegal 1 1", "b.txt kv Illegal 1 1");
-        Path page = folder.resolve("new/picture.html");
+        Path page = folder.resolve("new/diagram.html");
         assertThat(check("--html", page.toString()).out()).contains("name a folder instead to get all 2");
         assertThat(page).content().contains("<title>a.txt: Not linearizable</title>");
         Path pages = folder.resolve("pages");
-        assertThat(check("--html", pages.toString()).out()).contains("wrote 2 pictures");
+        assertThat(check("--html", pages.toString()).out()).contains("wrote 2 diagrams");
         assertThat(pages.resolve("b.txt.html")).exists();
         assertFails(
                 "cannot create the folder",
