@@ -36,6 +36,12 @@ import java.util.function.Supplier;
  * </ol>
  */
 final class NodeLoop {
+    /** A batch that takes longer than this, for example because of a slow disk, counts as a stall. */
+    private static final long STALL_MICROS = 100_000;
+
+    /** Time for reading the messages that have arrived during a stall. Timers that became due during it must wait. */
+    private static final long GRACE_MICROS = 50_000;
+
     private final EventLoop eventLoop;
     private final DurableStorage storage;
     private final OutputBuffer output;
@@ -56,6 +62,11 @@ final class NodeLoop {
     private long commitDueMicros = Long.MAX_VALUE;
 
     private long batchStartMicros;
+    private long graceEndMicros;
+
+    /** Timers that are due at or before this time fire in the current batch. */
+    private long timerCutoffMicros;
+
     private long nextWakeUpMicros = Long.MAX_VALUE;
 
     /** An event that the node has not handled yet; {@code bytes} is the size of its message. */
@@ -171,8 +182,11 @@ final class NodeLoop {
             return; // commitAndRelease or start will schedule the next batch
         }
         batchStartMicros = nowMicros();
+        if (batchStartMicros >= graceEndMicros) {
+            timerCutoffMicros = batchStartMicros;
+        }
         handleQueuedEvents();
-        fireDueTimers(batchStartMicros);
+        fireDueTimers();
         finishBatch();
     }
 
@@ -195,9 +209,9 @@ final class NodeLoop {
      * until the events queued in the meantime are handled: otherwise a follower that needs long to append entries would
      * start an election although heartbeats are already in its queue.
      */
-    private void fireDueTimers(long dueMicros) {
+    private void fireDueTimers() {
         for (int i = 0; i < limits.maxBatchEvents() && !stopped; i++) {
-            Optional<String> due = timers.pollDue(dueMicros);
+            Optional<String> due = timers.pollDue(timerCutoffMicros);
             if (due.isEmpty()) {
                 return;
             }
@@ -222,7 +236,7 @@ final class NodeLoop {
     private void carryOut(NodeEffect effect, long now) {
         if (effect instanceof NodeEffect.SetTimer timer) {
             // A timer without a delay fires in the current batch, so that it shares the batch's sync.
-            timers.set(timer.name(), timer.delayMicros() == 0 ? batchStartMicros : now + timer.delayMicros());
+            timers.set(timer.name(), timer.delayMicros() == 0 ? timerCutoffMicros : now + timer.delayMicros());
         } else if (effect instanceof NodeEffect.CancelTimer timer) {
             timers.cancel(timer.name());
         } else if (effect instanceof NodeEffect.Traced traced) {
@@ -267,6 +281,10 @@ final class NodeLoop {
         long startNanos = stageTimer.start();
         output.release();
         stageTimer.stop(Stage.SEND, startNanos);
+        if (nowMicros() - batchStartMicros > STALL_MICROS) {
+            timerCutoffMicros = batchStartMicros;
+            graceEndMicros = nowMicros() + GRACE_MICROS;
+        }
 
         scheduleNext();
     }
@@ -307,7 +325,8 @@ final class NodeLoop {
     }
 
     private void scheduleWakeUp() {
-        long next = Math.min(commitDueMicros, timers.nextDueMicros().orElse(Long.MAX_VALUE));
+        long nextTimer = Math.max(graceEndMicros, timers.nextDueMicros().orElse(Long.MAX_VALUE));
+        long next = Math.min(commitDueMicros, nextTimer);
         if (next < nextWakeUpMicros) {
             nextWakeUpMicros = next;
             schedule(() -> wakeUp(next), Math.max(0, next - nowMicros()));
