@@ -111,6 +111,26 @@ class CourseTest {
     }
 
     @Test
+    @Order(5)
+    void theInstructorGradesTheRepositoryOfAStudentAndExportsTheGrade() throws IOException {
+        Path alice = folder.resolve("submissions/alice");
+        assertThat(LabCommand.run("course", "new", folder.resolve("alice").toString(), "--labs", "1-1")
+                        .exitCode())
+                .isZero();
+        Files.createDirectories(alice.getParent());
+        Files.move(folder.resolve("alice"), alice);
+        new SkeletonFolder(alice).write(Skeleton.upTo("1A", HOME, "lab1"));
+        Path results = folder.resolve("results");
+
+        LabCommand.run("class", "grade", "lab1", alice.getParent().toString(), "--out=" + results, "--schedules=2");
+        LabCommand.run("class", "export", "--format=gradescope", "--results=" + results);
+
+        assertThat(results.resolve("exports/gradescope/lab1/alice.json"))
+                .content()
+                .containsPattern("\"score\" : 2\\d,");
+    }
+
+    @Test
     @Order(6)
     void changedGivenCodeAndCodeOfTheReferenceAreFound() throws IOException, InterruptedException {
         Files.writeString(labs().resolve(RAFT), "// changed\n", StandardOpenOption.APPEND);
