@@ -30,8 +30,11 @@ import java.util.stream.Collectors;
  * second process, in reverse order: of any two, each is then repeated once before the other.
  */
 final class IncarnationVerifier implements AutoCloseable {
-    /** Incarnations are collected until their inputs together exceed this size. */
-    private static final long BATCH_BYTES = 64 << 20;
+    /**
+     * Incarnations are collected until their inputs together exceed this size. Large batches save time, because each
+     * needs a new process. Two batches can be in memory at once.
+     */
+    private static final long BATCH_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     /** A test with more incarnations than this in a batch is repeated in one order only. */
     private static final int MAX_REVERSED_INCARNATIONS = 100;
