@@ -42,7 +42,7 @@ public record WriteBatch(List<Operation> operations) {
 
     /** A batch with a single {@link Put}. */
     public static WriteBatch put(String keyspace, ByteString key, ByteString value) {
-        return builder().put(keyspace, key, value).build();
+        return new WriteBatch(List.of(new Put(keyspace, key, Objects.requireNonNull(value, "value"))));
     }
 
     /** Builds a batch. */

@@ -2,19 +2,24 @@
 package io.multiraft.host.storage;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/** Runs the work of the storage for which the event loop should not wait. Tests can choose when it happens. */
-record Background(Executor flushes, Executor preallocations) {
+/**
+ * Runs the work of the storage for which the event loop should not wait. Tests can choose when it happens.
+ *
+ * @param pause the pause of each {@link Throttle}
+ */
+record Background(Executor flushes, Executor preallocations, Duration pause) {
     private static final Executor POOL = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
             .setNameFormat("storage %d")
             .setDaemon(true)
             .build());
 
-    static final Background THREADS = new Background(POOL, POOL);
+    static final Background THREADS = new Background(POOL, POOL, Duration.ofMillis(5));
 
     /** Waits until {@code task} has ended, and throws its exception if it has failed. */
     static void await(CompletableFuture<?> task) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.impl.Iq80DBFactory;
@@ -88,6 +87,7 @@ public final class LevelDbStorage implements DurableStorage {
     private Memtable immutableMemtable = new Memtable();
 
     private CompletableFuture<Void> flush = CompletableFuture.completedFuture(null);
+    private Throttle flushThrottle = Throttle.off();
     private long loggedBytesSinceFlush;
     private ChangeList uncommittedChanges = new ChangeList();
     private boolean hasDurableWrites;
@@ -154,7 +154,7 @@ public final class LevelDbStorage implements DurableStorage {
         try {
             Memtable memtable =
                     recovery.replay(db.get(MemtableFlush.CHECKPOINT_KEY).map(number -> Keys.toLong(number, 0)));
-            WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes(), background.preallocations());
+            WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes(), background);
             try {
                 return new LevelDbStorage(directory, db, log, memtable, limits, background);
             } catch (RuntimeException e) {
@@ -181,7 +181,7 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private static WriteAheadLog startLog(
-            DataDirectory directory, WriteAheadLogRecovery recovery, int segmentBytes, Executor executor)
+            DataDirectory directory, WriteAheadLogRecovery recovery, int segmentBytes, Background background)
             throws IOException {
         recovery.syncLastSegment();
         Files.createDirectories(directory.logPath());
@@ -191,7 +191,7 @@ public final class LevelDbStorage implements DurableStorage {
                 segmentBytes,
                 recovery.lastSegmentNumber() + 1,
                 recovery.lastRecordEnd(),
-                executor);
+                background);
     }
 
     private void loadKeyspaceNumbers() {
@@ -340,6 +340,9 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public void commit() {
         db.requireOpen();
+        if (unflushedBytes() >= limits.flushBytes() / 3) {
+            flushThrottle.turnOff();
+        }
         // If LevelDB cannot keep up, writes must wait; otherwise they would use up the memory or the disk.
         if (flush.isDone() || isFlushOverdue()) {
             Background.await(flush);
@@ -383,10 +386,12 @@ public final class LevelDbStorage implements DurableStorage {
         immutableMemtable = flushed;
         memtable = new Memtable();
         loggedBytesSinceFlush = 0;
+        Throttle throttle = new Throttle(background.pause());
+        flushThrottle = throttle;
         flush = CompletableFuture.runAsync(
                 () -> {
-                    new MemtableFlush(db, directory, limits.batchBytes()).write(flushed, checkpoint);
-                    log.removeBefore(checkpoint);
+                    new MemtableFlush(db, directory, limits.batchBytes(), throttle).write(flushed, checkpoint);
+                    log.removeBefore(checkpoint, throttle);
                 },
                 background.flushes());
     }

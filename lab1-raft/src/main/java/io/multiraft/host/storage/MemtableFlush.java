@@ -9,31 +9,36 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Writes a memtable to LevelDB, in batches of limited size. A flush need not be atomic: reads do not see the records
- * that it changes, because the memtable takes precedence, and after a crash the memtable is rebuilt from the log.
+ * Writes a memtable to LevelDB, in batches of limited size. A flush need not be atomic: while it runs, reads of its
+ * keys are still answered from the memtable, and after a crash the memtable is rebuilt from the write-ahead log.
  */
 final class MemtableFlush {
     /** Key of the checkpoint: the number of the log segment with which recovery begins. */
     static final PhysicalKey CHECKPOINT_KEY = PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, Keys.ofText("c"));
 
+    /** A throttled flush writes small batches, each of which takes about as long as a commit. */
+    private static final int THROTTLED_BATCH_BYTES = 32 << 10;
+
     private final LevelDb db;
     private final DataDirectory directory;
     private final int maxBatchBytes;
+    private final Throttle throttle;
     private final Map<PhysicalKey, Optional<ByteString>> batch = new LinkedHashMap<>();
     private long batchBytes;
 
-    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes) {
+    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes, Throttle throttle) {
         this.db = db;
         this.directory = directory;
         this.maxBatchBytes = maxBatchBytes;
+        this.throttle = throttle;
     }
 
     /** Writes {@code memtable}. Afterwards, the log segments before number {@code checkpoint} are obsolete. */
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // A damaged last batch can look like an incomplete one, and is then dropped. This does no harm if that batch
-        // only repeats the checkpoint.
+        // Write the checkpoint twice. During recovery, LevelDB may mistake a damaged last batch for an incomplete one
+        // and drop it; then only the second copy is lost.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();
@@ -52,8 +57,9 @@ final class MemtableFlush {
     private void add(PhysicalKey key, Optional<ByteString> value) {
         batch.put(key, value);
         batchBytes += Memtable.sizeOf(key, value);
-        if (batchBytes >= maxBatchBytes) {
+        if (batchBytes >= (throttle.isOn() ? THROTTLED_BATCH_BYTES : maxBatchBytes)) {
             writeBatch();
+            throttle.pause();
         }
     }
 

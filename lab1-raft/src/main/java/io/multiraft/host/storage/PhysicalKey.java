@@ -3,6 +3,9 @@ package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -11,6 +14,7 @@ import java.util.Arrays;
  */
 final class PhysicalKey implements Comparable<PhysicalKey> {
     private static final int PREFIX_BYTES = Integer.BYTES;
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** Number of the keyspace that contains the engine's own records. */
     static final int ENGINE_KEYSPACE = 0;
@@ -69,7 +73,17 @@ final class PhysicalKey implements Comparable<PhysicalKey> {
 
     @Override
     public int compareTo(PhysicalKey other) {
-        return Arrays.compareUnsigned(bytes, other.bytes);
+        // The memtable compares short keys all the time, so avoid the fixed cost of Arrays.compareUnsigned.
+        int length = Math.min(bytes.length, other.bytes.length);
+        int i = 0;
+        for (; i + Long.BYTES <= length; i += Long.BYTES) {
+            long word = (long) WORDS.get(bytes, i);
+            long otherWord = (long) WORDS.get(other.bytes, i);
+            if (word != otherWord) {
+                return Long.compareUnsigned(word, otherWord);
+            }
+        }
+        return Arrays.compareUnsigned(bytes, i, bytes.length, other.bytes, i, other.bytes.length);
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,11 +50,13 @@ final class WriteAheadLog implements AutoCloseable {
 
     private final Path folder;
     private final int segmentBytes;
-    private final Executor executor;
+    private final Background background;
     private Segment segment;
 
     /** Fills the next file with zeros in the background, because this takes as long as many commits. */
     private CompletableFuture<Void> preallocation;
+
+    private Throttle preallocationThrottle;
 
     /** Held while segments are removed, so that none is removed after the log was closed. */
     private final Object removalLock = new Object();
@@ -106,14 +107,14 @@ final class WriteAheadLog implements AutoCloseable {
      * @param segmentBytes size of a segment, unless a single record needs more
      * @param number number of the new segment
      * @param previousSegmentEnd offset at which the last record of the previous segment ends, or 0 if there is none
-     * @param executor preallocates files
+     * @param background preallocates files
      */
-    WriteAheadLog(Path folder, int segmentBytes, long number, int previousSegmentEnd, Executor executor)
+    WriteAheadLog(Path folder, int segmentBytes, long number, int previousSegmentEnd, Background background)
             throws IOException {
-        this.executor = executor;
+        this.background = background;
         this.folder = folder;
         this.segmentBytes = segmentBytes;
-        preallocate(number);
+        preallocate(number, Throttle.off());
         this.segment = createSegment(new Header(number, segmentBytes, previousSegmentEnd));
     }
 
@@ -147,6 +148,9 @@ final class WriteAheadLog implements AutoCloseable {
             write(segment.file(), bytes, segment.end());
             segment.file().force(false);
             segment = new Segment(segment.file(), segment.header(), segment.end() + bytes.limit());
+            if (segment.end() > segmentBytes / 2) {
+                preallocationThrottle.turnOff();
+            }
 
         } catch (IOException e) {
             throw failure(e);
@@ -175,6 +179,7 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     private void startNextSegment(int minBytes) throws IOException {
+        preallocationThrottle.turnOff();
         Background.await(preallocation);
 
         Segment next = createSegment(new Header(segmentNumber() + 1, Math.max(segmentBytes, minBytes), segment.end()));
@@ -183,7 +188,7 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Creates the next file and fills it with zeros. */
-    private void preallocate(long number) {
+    private void preallocate(long number, Throttle throttle) {
         try (FileChannel file = FileChannel.open(
                 nextFile(number),
                 StandardOpenOption.CREATE,
@@ -192,6 +197,7 @@ final class WriteAheadLog implements AutoCloseable {
             for (int position = 0; position < segmentBytes; position += ZEROS.capacity()) {
                 write(file, ZEROS.slice(0, Math.min(ZEROS.capacity(), segmentBytes - position)), position);
                 file.force(false);
+                throttle.pause();
             }
         } catch (IOException e) {
             throw failure(e);
@@ -211,7 +217,10 @@ final class WriteAheadLog implements AutoCloseable {
         Path path = folder.resolve(fileName(header.number()));
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
         DataDirectory.sync(folder);
-        preallocation = CompletableFuture.runAsync(() -> preallocate(header.number() + 1), executor);
+        Throttle throttle = new Throttle(background.pause());
+        preallocationThrottle = throttle;
+        preallocation = CompletableFuture.runAsync(
+                () -> preallocate(header.number() + 1, throttle), background.preallocations());
         return new Segment(FileChannel.open(path, StandardOpenOption.WRITE), header, encodedHeader.limit());
     }
 
@@ -223,21 +232,24 @@ final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Removes the segments before number {@code first}. A segment that cannot be removed is harmless. */
-    void removeBefore(long first) {
+    void removeBefore(long first, Throttle throttle) {
         synchronized (removalLock) {
             if (!closed) {
-                remove(first);
+                remove(first, throttle);
             }
         }
     }
 
-    private void remove(long first) {
+    private void remove(long first, Throttle throttle) {
         try (Stream<Path> files = Files.list(folder)) {
             files.filter(file -> numberOf(file, SEGMENT_SUFFIX)
                             .filter(each -> each < first)
                             .isPresent())
                     .sorted()
-                    .forEach(file -> file.toFile().delete());
+                    .forEach(file -> {
+                        file.toFile().delete();
+                        throttle.pause();
+                    });
         } catch (IOException | UncheckedIOException e) {
             // The next call tries again.
         }
@@ -261,6 +273,7 @@ final class WriteAheadLog implements AutoCloseable {
         } catch (IOException e) {
             throw failure(e);
         } finally {
+            preallocationThrottle.turnOff();
             preallocation.exceptionally(error -> null).join(); // the next file is not needed any more
         }
     }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -223,10 +224,10 @@ class DataDirectoryTest {
     void aLeftoverOldSegmentIsIgnoredUnlessTheNextOneContradictsIt() throws Exception {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         assertThat(segments().get(0).getFileName().toString()).isGreaterThan("0000000002.log");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Runnable::run).close();
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77, Runnable::run).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77, Background.THREADS).close();
         assertRefused("is corrupt: log/0000000001.log ends at byte 23 instead of 77");
-        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Runnable::run).close();
+        new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
         Files.delete(folder.resolve("log/0000000002.log"));
         assertRecordCount(MANY_RECORDS);
         open().close();
@@ -316,7 +317,7 @@ class DataDirectoryTest {
                 warnings::add,
                 LevelDb.chooseFactory(warnings::add),
                 new LevelDbStorage.Limits(segmentBytes, 3L * segmentBytes),
-                new Background(Runnable::run, Runnable::run));
+                new Background(Runnable::run, Runnable::run, Duration.ZERO));
     }
 
     private static void fillAndClose(LevelDbStorage storage, int records) {

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -86,7 +87,7 @@ class LevelDbModelTest {
                     warning -> {},
                     isNative ? JniDBFactory.factory : Iq80DBFactory.factory,
                     LIMITS,
-                    new Background(pendingFlushes::add, Runnable::run));
+                    new Background(pendingFlushes::add, Runnable::run, Duration.ZERO));
         }
 
         void finishFlush() {

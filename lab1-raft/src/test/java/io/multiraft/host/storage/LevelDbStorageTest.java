@@ -14,6 +14,7 @@ import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -334,7 +335,7 @@ class LevelDbStorageTest {
                 warning -> {},
                 LevelDb.chooseFactory(warning -> {}),
                 limits,
-                new Background(flushExecutor, Runnable::run));
+                new Background(flushExecutor, Runnable::run, Duration.ZERO));
     }
 
     private static void fill(LevelDbStorage storage, long from, long to) {
