@@ -22,7 +22,7 @@ final class IsolationOptions {
             names = "--isolated",
             description =
                     "Run the code in separate processes, and judge it in a process that does not load it. Use this to"
-                            + " grade code that you do not trust. It takes three to four times as long.")
+                            + " grade code that you do not trust. It takes two to three times as long.")
     private boolean isolated;
 
     @Option(

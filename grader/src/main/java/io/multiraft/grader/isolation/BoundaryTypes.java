@@ -68,9 +68,11 @@ final class BoundaryTypes {
      * The methods that one side can call on the other: those of all interfaces in {@link #TYPES} whose arguments and
      * results can be passed, and {@code toString}.
      */
-    static final List<Method> METHODS = findMethods();
+    static final List<BoundaryMethod> METHODS =
+            findMethods().stream().map(BoundaryMethod::of).toList();
 
-    private static final Map<Method, Integer> METHOD_NUMBERS = numbers(METHODS);
+    private static final Map<Method, Integer> METHOD_NUMBERS =
+            numbers(METHODS.stream().map(BoundaryMethod::method).toList());
     private static final Map<Class<?>, Integer> TYPE_NUMBERS = numbers(TYPES);
     private static final Map<String, Integer> PROCEDURE_NUMBERS =
             numbers(PROCEDURES.stream().map(MethodDescriptor::getFullMethodName).toList());

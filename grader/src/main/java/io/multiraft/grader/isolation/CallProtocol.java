@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import java.util.List;
 
 /** The messages between two {@linkplain Endpoint endpoints}. The first number of a message tells its kind. */
 final class CallProtocol {
@@ -28,21 +29,22 @@ final class CallProtocol {
     static Violation modificationViolation(int method) {
         return new Violation(
                 Property.DETERMINISM,
-                "The method " + BoundaryTypes.METHODS.get(method).getName() + " modified its arguments.");
+                "The method " + BoundaryTypes.METHODS.get(method).method().getName() + " modified its arguments.");
     }
 
     static void writeCall(MessageWriter out, Endpoint side, int target, int method, Object[] arguments) {
         out.writeNumber(CALL + method);
         out.writeNumber(target);
-        Class<?>[] types = BoundaryTypes.METHODS.get(method).getParameterTypes();
+        List<DeclaredType> types = BoundaryTypes.METHODS.get(method).parameters();
         for (int i = 0; i < arguments.length; i++) {
-            Values.write(out, side, arguments[i], types[i]);
+            Values.write(out, side, arguments[i], types.get(i).raw());
         }
     }
 
     static void writeReturn(MessageWriter out, Endpoint side, int method, Object result) {
         out.writeNumber(RETURN);
-        Values.write(out, side, result, BoundaryTypes.METHODS.get(method).getReturnType());
+        Values.write(
+                out, side, result, BoundaryTypes.METHODS.get(method).result().raw());
     }
 
     /**

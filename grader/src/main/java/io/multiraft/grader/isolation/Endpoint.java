@@ -57,12 +57,12 @@ abstract class Endpoint {
     /** Executes a method of an object of this side. */
     final Object execute(int target, int method, Object[] arguments) throws Throwable {
         try {
-            return BoundaryTypes.METHODS.get(method).invoke(own(target), arguments);
+            return BoundaryTypes.METHODS.get(method).method().invoke(own(target), arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
         } catch (IllegalArgumentException e) {
             throw new InvalidRecordException("the object " + target + " does not have the method "
-                    + BoundaryTypes.METHODS.get(method).getName() + " with these arguments");
+                    + BoundaryTypes.METHODS.get(method).method().getName() + " with these arguments");
         }
     }
 }

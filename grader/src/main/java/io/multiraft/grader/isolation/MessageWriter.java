@@ -11,7 +11,7 @@ import java.util.Arrays;
 
 /** Collects the bytes of messages in memory. */
 final class MessageWriter {
-    private byte[] buffer = new byte[1 << 13];
+    private byte[] buffer = new byte[256];
     private int size;
 
     byte[] buffer() {
@@ -56,9 +56,14 @@ final class MessageWriter {
     void writeText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         writeNumber(bytes.length);
-        reserve(bytes.length);
-        System.arraycopy(bytes, 0, buffer, size, bytes.length);
-        size += bytes.length;
+        append(bytes, 0, bytes.length);
+    }
+
+    /** Writes bytes without their length. */
+    void append(byte[] bytes, int offset, int length) {
+        reserve(length);
+        System.arraycopy(bytes, offset, buffer, size, length);
+        size += length;
     }
 
     void writeBytes(ByteString bytes) {

@@ -7,28 +7,41 @@ import java.util.Arrays;
 
 /** A digest of all messages that one incarnation of a server sends to the grader. */
 final class OutputDigest {
+    /** Most messages have a few bytes. It is much faster to hash many of them at once. */
+    private static final int BLOCK_BYTES = 1 << 10;
+
     private final Hasher hasher = Hashing.sha256().newHasher();
+    private final MessageWriter block = new MessageWriter();
 
     /** Adds the message in these bytes. */
     void add(byte[] buffer, int offset, int length) {
         if (buffer[offset] == CallProtocol.THROW) {
             addException(new MessageReader(Arrays.copyOfRange(buffer, offset + 1, offset + length)));
         } else {
-            hasher.putInt(length).putBytes(buffer, offset, length);
+            block.writeNumber(length);
+            block.append(buffer, offset, length);
         }
+        if (block.size() >= BLOCK_BYTES) {
+            hashBlock();
+        }
+    }
+
+    private void hashBlock() {
+        hasher.putBytes(block.buffer(), 0, block.size());
+        block.clear();
     }
 
     /** Tests examine the types and messages of exceptions. Stack traces are omitted: they differ between processes. */
     private void addException(MessageReader in) {
-        hasher.putInt(-1); // no other message has this length
+        block.writeNumber(0); // no other message has this length
         for (Throwable each = Exceptions.read(in); each != null; each = each.getCause()) {
-            String text = each.toString();
-            hasher.putInt(text.length()).putUnencodedChars(text);
+            block.writeText(each.toString());
         }
     }
 
     /** The digest. No more messages can be added afterwards. */
     byte[] finish() {
+        hashBlock();
         return hasher.hash().asBytes();
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.isolation;
 
 import java.util.ArrayList;
+import java.util.List;
 
 /** An endpoint whose other side is in this process, too. The messages of the submission are recorded. */
 final class RecordingEndpoint extends Endpoint {
@@ -32,10 +33,10 @@ final class RecordingEndpoint extends Endpoint {
     }
 
     private Object[] passArguments(int method, Object[] arguments, boolean isWritten) {
-        Class<?>[] types = BoundaryTypes.METHODS.get(method).getParameterTypes();
+        List<DeclaredType> types = BoundaryTypes.METHODS.get(method).parameters();
         Object[] passed = new Object[arguments.length];
         for (int i = 0; i < arguments.length; i++) {
-            passed[i] = Values.passDirectly(arguments[i], types[i], this, other, isWritten);
+            passed[i] = Values.passDirectly(arguments[i], types.get(i).raw(), this, other, isWritten);
         }
         return passed;
     }
@@ -50,7 +51,8 @@ final class RecordingEndpoint extends Endpoint {
         }
         CallProtocol.writeReturn(recording.out(), other, method, result);
         recording.endMessage();
-        return Values.passDirectly(result, BoundaryTypes.METHODS.get(method).getReturnType(), other, this, true);
+        return Values.passDirectly(
+                result, BoundaryTypes.METHODS.get(method).result().raw(), other, this, true);
     }
 
     private static boolean isModified(Object[] arguments, Object[] passed) {
@@ -83,7 +85,8 @@ final class RecordingEndpoint extends Endpoint {
         Object[] passed = passArguments(method, arguments, true);
         try {
             Object result = other.execute(target, method, passed);
-            return Values.passDirectly(result, BoundaryTypes.METHODS.get(method).getReturnType(), other, this, false);
+            return Values.passDirectly(
+                    result, BoundaryTypes.METHODS.get(method).result().raw(), other, this, false);
         } catch (Throwable e) {
             received = e;
             throw e;

@@ -2,8 +2,8 @@
 package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.load.ImplementationException;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -62,7 +62,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
     }
 
     private final class ReplayedIncarnation extends ReplayingEndpoint {
-        private final ByteArrayOutputStream input = new ByteArrayOutputStream();
+        private final MessageWriter input = new MessageWriter();
         private final OutputDigest digest = new OutputDigest();
 
         ReplayedIncarnation() {
@@ -90,7 +90,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
             if (inputBytes > MAX_INPUT_BYTES) {
                 throw new InvalidRecordException("the servers read too much: more than " + MAX_INPUT_BYTES + " bytes");
             }
-            input.write(buffer, 0, length);
+            input.append(buffer, 0, length);
         }
 
         @Override
@@ -99,7 +99,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
         }
 
         IncarnationRecord toRecord() {
-            return new IncarnationRecord(input.toByteArray(), digest.finish());
+            return new IncarnationRecord(Arrays.copyOf(input.buffer(), input.size()), digest.finish());
         }
     }
 }

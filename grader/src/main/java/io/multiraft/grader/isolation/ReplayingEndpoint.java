@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-import java.lang.reflect.Type;
+import java.util.List;
 
 /**
  * An endpoint whose other side is not in this process. It reads the messages of the other side from a record. Its own
@@ -50,7 +50,7 @@ abstract class ReplayingEndpoint extends Endpoint {
             int start = in.position();
             int kind = in.readNumber(CallProtocol.CALL + BoundaryTypes.METHODS.size() - 1);
             if (kind == CallProtocol.RETURN) {
-                Object result = read(BoundaryTypes.METHODS.get(method).getGenericReturnType());
+                Object result = read(BoundaryTypes.METHODS.get(method).result());
                 onReceived(in.buffer(), start, in.position() - start);
                 return result;
             } else if (kind == CallProtocol.RETHROW) {
@@ -69,25 +69,25 @@ abstract class ReplayingEndpoint extends Endpoint {
     }
 
     /** Reads a value of the type {@code declared}. */
-    private Object read(Type declared) {
+    private Object read(DeclaredType declared) {
         Object value;
         try {
             value = Values.read(in, this, 0);
         } catch (ClassCastException | NullPointerException | ArithmeticException | IllegalArgumentException e) {
             throw new InvalidRecordException("a value is not valid: " + e);
         }
-        if (!DeclaredTypes.allow(declared, value)) {
-            throw new InvalidRecordException("a value is not of the type " + declared.getTypeName());
+        if (!declared.allows(value)) {
+            throw new InvalidRecordException("a value is not of the type " + declared);
         }
         return value;
     }
 
     private void executeCall(int method, int start) throws Throwable {
         int target = in.readNumber(Integer.MAX_VALUE);
-        Type[] types = BoundaryTypes.METHODS.get(method).getGenericParameterTypes();
-        Object[] arguments = new Object[types.length];
+        List<DeclaredType> types = BoundaryTypes.METHODS.get(method).parameters();
+        Object[] arguments = new Object[types.size()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = read(types[i]);
+            arguments[i] = read(types.get(i));
         }
         onReceived(in.buffer(), start, in.position() - start);
         try {

@@ -3,10 +3,10 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.Internal;
 import com.google.protobuf.MessageLite;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +45,9 @@ abstract sealed class ValueType {
                 : type.isEnum() ? new OfEnum(number, type) : new OfMessage(number, type);
     }
 
-    /** The type with exactly this class; null if its objects are not copied in this way. */
-    static ValueType of(Class<?> type) {
-        return BY_CLASS.get(type.isAnonymousClass() && type.getSuperclass().isEnum() ? type.getSuperclass() : type);
+    /** The type of {@code value}; null if it is not a record, enum or message of the framework. */
+    static ValueType of(Object value) {
+        return BY_CLASS.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
     }
 
     int number() {
@@ -104,8 +104,7 @@ abstract sealed class ValueType {
     private static final class OfRecord extends ValueType {
         private final Constructor<?> constructor;
         private final Method[] accessors;
-        private final Class<?>[] types;
-        private final Type[] genericTypes;
+        private final DeclaredType[] types;
 
         /** Whether a component may be an object that is not copied. */
         private final boolean hasReferences;
@@ -114,18 +113,22 @@ abstract sealed class ValueType {
             super(number, type);
             RecordComponent[] components = type.getRecordComponents();
             accessors = Stream.of(components).map(RecordComponent::getAccessor).toArray(Method[]::new);
-            types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-            genericTypes =
-                    Stream.of(components).map(RecordComponent::getGenericType).toArray(Type[]::new);
-            hasReferences = Stream.of(types)
+            Class<?>[] classes =
+                    Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            types = Stream.of(components)
+                    .map(component -> new DeclaredType(component.getGenericType()))
+                    .toArray(DeclaredType[]::new);
+            hasReferences = Stream.of(classes)
                     .anyMatch(component -> BoundaryTypes.TYPES.contains(component)
                             && component.isInterface()
                             && !component.isSealed());
             try {
-                constructor = type.getDeclaredConstructor(types);
+                constructor = type.getDeclaredConstructor(classes);
             } catch (NoSuchMethodException e) {
                 throw new IllegalStateException(e);
             }
+            constructor.setAccessible(true); // saves an access check in each call
+            AccessibleObject.setAccessible(accessors, true);
         }
 
         private Object component(Object value, int index) {
@@ -147,7 +150,7 @@ abstract sealed class ValueType {
         @Override
         void write(MessageWriter out, Endpoint side, Object value) {
             for (int i = 0; i < types.length; i++) {
-                Values.write(out, side, component(value, i), types[i]);
+                Values.write(out, side, component(value, i), types[i].raw());
             }
         }
 
@@ -156,7 +159,7 @@ abstract sealed class ValueType {
             Object[] components = new Object[types.length];
             for (int i = 0; i < types.length; i++) {
                 components[i] = Values.read(in, side, depth);
-                if (!DeclaredTypes.allow(genericTypes[i], components[i])) {
+                if (!types[i].allows(components[i])) {
                     throw new InvalidRecordException("a component of a " + type.getSimpleName() + " has another type");
                 }
             }
@@ -170,7 +173,7 @@ abstract sealed class ValueType {
             }
             Object[] components = new Object[types.length];
             for (int i = 0; i < types.length; i++) {
-                components[i] = Values.passDirectly(component(value, i), types[i], from, to, isWritten);
+                components[i] = Values.passDirectly(component(value, i), types[i].raw(), from, to, isWritten);
             }
             return create(components);
         }

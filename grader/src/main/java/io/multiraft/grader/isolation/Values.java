@@ -84,7 +84,7 @@ final class Values {
     }
 
     private static void writeComposite(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
-        ValueType type = ValueType.of(value.getClass());
+        ValueType type = ValueType.of(value);
         if (type != null) {
             out.writeNumber(FIRST_TYPE + type.number());
             type.write(out, side, value);
@@ -196,7 +196,7 @@ final class Values {
         if (value == null || isPlain(value)) {
             return value;
         }
-        ValueType type = ValueType.of(value.getClass());
+        ValueType type = ValueType.of(value);
         if (type != null) {
             return type.passDirectly(value, from, to, isWritten);
         } else if (value instanceof Optional<?> optional) {

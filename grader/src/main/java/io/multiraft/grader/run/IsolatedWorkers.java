@@ -158,10 +158,8 @@ final class IsolatedWorkers implements Workers {
             if (length < 0 || length > maxLength || bytes > MAX_RECORD_BYTES) {
                 throw new IllegalStateException("too many bytes");
             }
-            byte[] read = replies.readNBytes(length);
-            if (read.length < length) {
-                throw new IOException("the process has ended");
-            }
+            byte[] read = new byte[length];
+            replies.readFully(read);
             return read;
         }
 

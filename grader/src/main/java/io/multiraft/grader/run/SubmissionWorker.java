@@ -68,8 +68,14 @@ final class SubmissionWorker {
         }
     }
 
+    private byte[] readBytes() throws IOException {
+        byte[] bytes = new byte[requests.readInt()];
+        requests.readFully(bytes);
+        return bytes;
+    }
+
     private String readText() throws IOException {
-        return new String(requests.readNBytes(requests.readInt()), StandardCharsets.UTF_8);
+        return new String(readBytes(), StandardCharsets.UTF_8);
     }
 
     private void sendText(int kind, String text) {
@@ -126,7 +132,7 @@ final class SubmissionWorker {
 
     /** Repeats one incarnation of a server and sends a digest of what it did. */
     private void repeat() throws IOException {
-        byte[] input = requests.readNBytes(requests.readInt());
+        byte[] input = readBytes();
         byte[] digest = RepeatedIncarnation.repeat(RepeatedIncarnation.factories(submission), input);
         replies.writeInt(digest.length);
         replies.write(digest);

@@ -46,7 +46,7 @@ final class ClassGradingOptions {
             names = "--isolated",
             negatable = true,
             description = "Whether to run the code in separate processes, like the option --isolated of ./lab grade."
-                    + " Default: yes. --no-isolated takes about a third of the time, but trusts the code.")
+                    + " Default: yes. --no-isolated takes about half as long, but trusts the code.")
     private Boolean isolated;
 
     @Option(names = "--require-sandbox", description = "Refuse to grade if bubblewrap does not work.")
