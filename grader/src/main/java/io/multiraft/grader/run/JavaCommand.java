@@ -13,6 +13,7 @@ public final class JavaCommand {
     private static final int FIRST_JAVA_THAT_WARNS_OF_UNSAFE = 24;
 
     private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
+    private static final String HUGE_PAGES_OPTION = "-XX:+UseTransparentHugePages";
 
     private JavaCommand() {}
 
@@ -24,7 +25,7 @@ public final class JavaCommand {
      */
     public static List<String> of(List<String> options, String mainClass) {
         List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC"));
-        command.addAll(archiveOptions());
+        command.addAll(inheritedOptions());
         if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_UNSAFE) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
@@ -42,11 +43,17 @@ public final class JavaCommand {
                 .findFirst();
     }
 
-    /** The options for using the {@link #archive}. Java ignores it without a warning if it does not fit. */
-    static List<String> archiveOptions() {
-        return archive()
-                .map(file -> List.of(ARCHIVE_OPTION + file, "-Xlog:disable"))
-                .orElse(List.of());
+    /**
+     * The options of the launcher that also make child processes faster: the {@link #archive} and huge pages. Java
+     * ignores them without a warning if it cannot use them.
+     */
+    static List<String> inheritedOptions() {
+        List<String> options = new ArrayList<>(List.of("-Xlog:disable"));
+        archive().ifPresent(file -> options.add(ARCHIVE_OPTION + file));
+        if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES_OPTION)) {
+            options.add(HUGE_PAGES_OPTION);
+        }
+        return options;
     }
 
     /** The program {@code java} that runs this process. */

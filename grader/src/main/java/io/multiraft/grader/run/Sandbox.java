@@ -195,7 +195,7 @@ public final class Sandbox {
             command.addAll(List.of("/bin/sh", "-c", limits, "sh"));
         }
         command.add(JavaCommand.executable());
-        command.addAll(JavaCommand.archiveOptions());
+        command.addAll(JavaCommand.inheritedOptions());
         command.addAll(options);
         command.addAll(List.of(
                 "-cp",

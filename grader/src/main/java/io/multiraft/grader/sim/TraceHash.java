@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 
 /** A 64-bit hash over everything that happens in a run. Identical runs have the same hash. */
 final class TraceHash {
@@ -15,19 +16,14 @@ final class TraceHash {
     }
 
     void add(ByteString bytes) {
-        int size = bytes.size();
-        add(size);
-        int at = 0;
-        for (; at + 8 <= size; at += 8) {
-            long word = 0;
-            for (int i = 0; i < 8; i++) {
-                word = (word << 8) | (bytes.byteAt(at + i) & 0xff);
-            }
-            add(word);
+        add(bytes.size());
+        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
+        while (buffer.remaining() >= Long.BYTES) {
+            add(buffer.getLong());
         }
         long rest = 0;
-        for (; at < size; at++) {
-            rest = (rest << 8) | (bytes.byteAt(at) & 0xff);
+        while (buffer.hasRemaining()) {
+            rest = (rest << 8) | (buffer.get() & 0xff);
         }
         add(rest);
     }
