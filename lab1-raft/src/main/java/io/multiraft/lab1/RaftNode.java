@@ -225,7 +225,10 @@ final class RaftNode implements Raft {
                 .setLeaderCommit(commitIndex);
     }
 
-    /** Sends an AppendEntries. If the reply arrives in a later term, only the reply's own term matters. */
+    /**
+     * Sends an AppendEntries. If currentTerm has changed since the request was sent, passes the reply's term to
+     * {@link #observeTerm} and ignores the rest of the reply.
+     */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
         throw new TodoException("1A", "send an AppendEntries and handle a reply in the same term");
     }
@@ -241,7 +244,10 @@ final class RaftNode implements Raft {
         // TODO 1B
     }
 
-    /** Leaders 3: if last log index >= nextIndex, send the entries from nextIndex on, unless the follower is paused. */
+    /**
+     * Leaders 3: if last log index >= nextIndex, send the entries from nextIndex on, unless sending to this follower is
+     * paused.
+     */
     void replicateTo(Progress follower) {
         throw new TodoException("1B", "send the follower the entries from nextIndex on");
     }
@@ -263,8 +269,8 @@ final class RaftNode implements Raft {
 
     /**
      * ReadIndex 2 and 3: saves commitIndex as the read index of the waiting reads, then sends heartbeats to confirm
-     * leadership. Does nothing if no read is waiting, before an entry of the current term is committed (ReadIndex 1),
-     * and while another round is in progress.
+     * leadership. Does nothing if no read is waiting, if no entry of the current term is committed yet (ReadIndex 1),
+     * or if another round is in progress.
      */
     void beginReadRound(Leader leader) {
         // TODO 2D

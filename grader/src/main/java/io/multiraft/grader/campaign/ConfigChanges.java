@@ -16,7 +16,7 @@ import java.util.Queue;
  * The random configuration changes of a run. When a change has completed, the next one follows, sometimes immediately.
  */
 final class ConfigChanges {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4348414E;
 
     private final Schedule schedule;

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Generates random schedules for the config server: the faults of {@link KvFaultGenerator} and a workload. */
 public final class ConfigSchedules {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x434F4E46;
 
     /** One millisecond. All times are in microseconds. */

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * @param <R> type of the requests
  */
 public final class GraderClient<R extends MessageLite> implements KvCaller {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53574952;
 
     /** How many of 1,000 requests the clients of a random run send to a random server although the leader is known. */

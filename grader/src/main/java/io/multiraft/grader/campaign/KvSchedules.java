@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Generates random schedules for the key-value store: the faults of {@link KvFaultGenerator} and a workload. */
 public final class KvSchedules {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4B565343;
 
     /** Virtual time at which all faults have ended. */

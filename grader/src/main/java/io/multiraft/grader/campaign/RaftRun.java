@@ -22,7 +22,7 @@ import java.util.Optional;
  * committed after the faults.
  */
 public final class RaftRun extends ScheduledRun {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x574F524B;
 
     /** Workload parameter: average virtual time between two proposals; 0: no commands are proposed. */

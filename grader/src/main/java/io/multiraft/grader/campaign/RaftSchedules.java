@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Generates random schedules for Raft: the faults of {@link FaultGenerator} and a workload. */
 public final class RaftSchedules {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53434845;
 
     /** Virtual time at which all faults have ended. */

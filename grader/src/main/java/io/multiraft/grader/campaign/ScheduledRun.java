@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * must not change.
  */
 public abstract class ScheduledRun {
-    /** Selects the random numbers of clients, see {@link SimRandom#of}. */
+    /** Id of the random stream of clients, see {@link SimRandom#of}. */
     private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
 
     /** Workload parameter: number of clients. */

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Generates random schedules for the sharded store: the faults of {@link ShardFaultGenerator} and a workload. */
 public final class ShardSchedules {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53484152;
 
     /** Virtual time at which all faults have ended. */

@@ -45,7 +45,7 @@ public final class ForegroundServers {
     }
 
     /**
-     * Opens the data directory and the port of a server. The server and its peers listen at their own addresses.
+     * Opens the data directory and the port of a server that reaches its peers directly, without proxies.
      *
      * @throws CannotRunException if the directory or the port cannot be opened
      */
@@ -54,9 +54,10 @@ public final class ForegroundServers {
     }
 
     /**
-     * Opens the data directory and the port of a server that reaches its peers through proxies. If the server does
-     * not listen at the address that its peers know, prints where it listens. The proxies must know this before {@link
-     * #start}, because a server may need a message from a peer to become ready.
+     * Opens the data directory and the port of a server that reaches its peers through proxies. If the server does not
+     * listen at the address that its peers know, prints where it listens. The program that runs the proxies must point
+     * them at the printed address before {@link #start}, because a server may need a message from a peer to become
+     * ready.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
         String name = definition.identity().toString();

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * {@link RecoveryChecker}.
  */
 final class KvClients implements AutoCloseable {
-    /** Selects the random numbers of clients, see {@link SimRandom#of}. */
+    /** Id of the random stream of clients, see {@link SimRandom#of}. */
     private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);

@@ -52,7 +52,7 @@ public record LiveSchedule(
     /** In a run shorter than this, all faults and pauses are shortened, so that each kind still occurs. */
     private static final double FULL_LENGTH_SECONDS = 25;
 
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C495645;
 
     private static final int OVERLAP_PERMILLE = 300;

@@ -69,8 +69,8 @@ final class ReadJudge implements Observer {
     /** The term of each request that the server has sent as a leader. */
     private final Map<Message, Long> terms = new HashMap<>();
 
-    /** How many such requests the server had sent before each of them. */
-    private final Map<Message, Long> sentBefore = new HashMap<>();
+    /** The position of each request in the order of sending, starting at 0. */
+    private final Map<Message, Long> sendOrder = new HashMap<>();
 
     private SimNode node;
     private int reads;
@@ -113,7 +113,7 @@ final class ReadJudge implements Observer {
         if (message.isReply() || message.methodName().equals("RequestVote")) {
             return;
         }
-        sentBefore.put(message, (long) terms.size());
+        sendOrder.put(message, (long) terms.size());
         terms.put(
                 message,
                 message.methodName().equals("AppendEntries")
@@ -129,7 +129,7 @@ final class ReadJudge implements Observer {
             return;
         }
         for (Read read : pending) {
-            if (term == read.stateAtArrival.term() && sentBefore.get(message.request()) >= read.requestsSentBefore) {
+            if (term == read.stateAtArrival.term() && sendOrder.get(message.request()) >= read.requestsSentBefore) {
                 read.confirmedBy.add(message.from().text());
             }
         }
@@ -224,7 +224,7 @@ final class ReadJudge implements Observer {
                         + read.number);
     }
 
-    /** A sentence about the first pending read, for a leader to which all other servers reply. */
+    /** The failure message for the first read that is still pending although n1 is the leader and its peers reply. */
     String describePending() {
         return "n1 must return a read index for read " + pending.get(0).number
                 + ", because it is the leader and all other servers reply to all requests";

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** One run of a graded test of lab 3. */
 public final class ConfigTrial extends Trial {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C55434B;
 
     private static final Map<Boolean, ConfigSchedules> SCHEDULES = new ConcurrentHashMap<>();

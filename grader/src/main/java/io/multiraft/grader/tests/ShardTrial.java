@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 
 /** One run of a graded test of lab 4. */
 public final class ShardTrial extends Trial {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C55434B;
 
     private static final Map<ShardProfile, ShardSchedules> SCHEDULES = new ConcurrentHashMap<>();

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * of them.
  */
 public abstract class SystemUnderTest {
-    /** Selects the random numbers of this class, see {@link SimRandom#of}. */
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53434E;
 
     final Simulation simulation;

@@ -36,7 +36,10 @@ class RulesTest {
 
     private static final TestCatalogue CATALOGUE = new TestCatalogue();
 
-    /** The number of a rule or {@code text:}, and the cells that name its tests and mutants. */
+    /**
+     * A row of the table. {@code rule} is the number of the rule. For a requirement without a number, it is the string
+     * "text:".
+     */
     private record Row(String rule, String tests, String mutants) {}
 
     @Test

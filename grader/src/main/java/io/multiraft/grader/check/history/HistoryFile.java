@@ -42,17 +42,17 @@ final class HistoryFile {
     /**
      * Reads a history.
      *
-     * @param model name of the format, as listed above
+     * @param format one of the formats listed above
      * @throws IllegalArgumentException if the file does not have this format; the message names file and line
      */
-    static RecordedHistory<?, ?, ?> read(Path file, String model) throws IOException {
+    static RecordedHistory<?, ?, ?> read(Path file, String format) throws IOException {
         List<String> lines;
         try {
             lines = Files.readAllLines(file);
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(file + ": not UTF-8 text", e);
         }
-        return switch (model) {
+        return switch (format) {
             case "kv-partitioned" ->
                 new LineReader<KvModel.Input, KvModel.Output>(
                                 file, KV_LINE, (line, reader) -> parseKvLine(line, reader, true))
@@ -67,7 +67,7 @@ final class HistoryFile {
                         .read(lines, new RegisterModel());
             default ->
                 throw new IllegalArgumentException(
-                        file + ": there is no model " + model + "; use kv-partitioned, kv or etcd-register-cas");
+                        file + ": there is no model " + format + "; use kv-partitioned, kv or etcd-register-cas");
         };
     }
 

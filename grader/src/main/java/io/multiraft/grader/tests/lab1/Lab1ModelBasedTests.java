@@ -14,7 +14,7 @@ final class Lab1ModelBasedTests {
     @Graded(
             step = "1A",
             points = 2,
-            title = "a server follows Figure 2 in random orders of votes, heartbeats and timeouts",
+            title = "a server follows Figure 2 when votes, heartbeats and timeouts occur in random order",
             runs = 800,
             hasRandomRuns = true)
     void aServerFollowsFigure2InEveryElection(RaftTrial trial) {
@@ -24,7 +24,7 @@ final class Lab1ModelBasedTests {
     @Graded(
             step = "1B",
             points = 3,
-            title = "a server follows Figure 2 in random orders of entries, replies and commands",
+            title = "a server follows Figure 2 when entries, replies and commands occur in random order",
             runs = 1_000,
             hasRandomRuns = true)
     void aServerFollowsFigure2WhenItReplicatesEntries(RaftTrial trial) {
@@ -44,7 +44,7 @@ final class Lab1ModelBasedTests {
     @Graded(
             step = "1D",
             points = 3,
-            title = "a server follows Figure 13 in random orders of chunks, entries and compactions",
+            title = "a server follows Figure 13 when chunks, entries and compactions occur in random order",
             runs = 4_000,
             hasRandomRuns = true)
     void aServerFollowsFigure13WhenLogsAreCompacted(RaftTrial trial) {

@@ -31,7 +31,7 @@ class BruteForceComparisonTest {
     /** How an operation ends, if it does. */
     private enum Outcome {
         CORRECT,
-        USUALLY_WRONG,
+        ARBITRARY_OUTPUT,
         UNKNOWN,
         REFUSED,
         PENDING_WITH_EFFECT,
@@ -59,7 +59,7 @@ class BruteForceComparisonTest {
                         Arbitraries.of("", "a", "a", "b", "ab"),
                         Arbitraries.frequencyOf(
                                 Tuple.of(10, Arbitraries.just(Outcome.CORRECT)),
-                                Tuple.of(4, Arbitraries.just(Outcome.USUALLY_WRONG)),
+                                Tuple.of(4, Arbitraries.just(Outcome.ARBITRARY_OUTPUT)),
                                 Tuple.of(1, Arbitraries.just(Outcome.UNKNOWN)),
                                 Tuple.of(1, Arbitraries.just(Outcome.REFUSED)),
                                 Tuple.of(3, Arbitraries.just(Outcome.PENDING_WITH_EFFECT)),
@@ -70,7 +70,9 @@ class BruteForceComparisonTest {
                 .ofMaxSize(17);
     }
 
-    /** A store that executes each operation at its end, and records the history that clients observe. */
+    /**
+     * A store that executes each operation at the moment when it returns, and records the history that clients observe.
+     */
     private static final class Store {
         private static final int[] IDLE = {-1, -1, -1, -1};
 
@@ -110,8 +112,8 @@ class BruteForceComparisonTest {
             }
             switch (event.outcome()) {
                 case CORRECT -> history.recordReturn(operation, Optional.of(correctOutput(input.kind(), state)), 1);
-                case USUALLY_WRONG ->
-                    history.recordReturn(operation, Optional.of(usuallyWrongOutput(input.kind(), event.value())), 1);
+                case ARBITRARY_OUTPUT ->
+                    history.recordReturn(operation, Optional.of(arbitraryOutput(input.kind(), event.value())), 1);
                 case UNKNOWN -> history.recordReturn(operation, Optional.empty(), 1);
                 case REFUSED -> history.recordReturn(operation, Optional.of(new KvModel.Refused("too large")), 1);
                 case PENDING_WITH_EFFECT, PENDING_WITHOUT_EFFECT -> clientNumbers[event.client()] += 4;
@@ -131,7 +133,7 @@ class BruteForceComparisonTest {
             };
         }
 
-        private static Output usuallyWrongOutput(Kind kind, String value) {
+        private static Output arbitraryOutput(Kind kind, String value) {
             return switch (kind) {
                 case GET -> value.isEmpty() ? new KvModel.NoSuchKey() : new KvModel.Found(value + value);
                 case PUT, APPEND -> new KvModel.Done();
