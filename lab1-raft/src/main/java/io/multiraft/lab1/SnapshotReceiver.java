@@ -34,7 +34,7 @@ final class SnapshotReceiver {
     }
 
     /** Removes the partial snapshot if all entries that it includes have been committed here in the meantime. */
-    void discardIfCommitted(long commitIndex) {
+    void discardIfCaughtUp(long commitIndex) {
         // TODO 1D
     }
 

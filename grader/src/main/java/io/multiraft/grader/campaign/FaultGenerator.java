@@ -57,7 +57,7 @@ class FaultGenerator {
     private static final int JQWIK_GEN_SIZE = 1000;
 
     private final List<String> methods;
-    private final List<String> triggerEvents;
+    private final List<String> faultTriggeringEvents;
     private final boolean hasCommands;
     private final boolean hasCrashes;
     private final Map<Integer, List<RandomGenerator<List<Fault>>>> directedKindsByGroupSize = new LinkedHashMap<>();
@@ -67,13 +67,13 @@ class FaultGenerator {
      * Creates a generator.
      *
      * @param methods RPCs whose messages may be delayed or duplicated
-     * @param triggerEvents events for which a fault may wait, see {@link RaftTriggerEvents}
+     * @param faultTriggeringEvents events for which a fault may wait, see {@link RaftTriggerEvents}
      * @param hasCommands whether clients propose commands
      * @param hasCrashes whether servers may crash
      */
-    FaultGenerator(List<String> methods, List<String> triggerEvents, boolean hasCommands, boolean hasCrashes) {
+    FaultGenerator(List<String> methods, List<String> faultTriggeringEvents, boolean hasCommands, boolean hasCrashes) {
         this.methods = methods;
-        this.triggerEvents = triggerEvents;
+        this.faultTriggeringEvents = faultTriggeringEvents;
         this.hasCommands = hasCommands;
         this.hasCrashes = hasCrashes;
     }
@@ -358,7 +358,7 @@ class FaultGenerator {
     }
 
     private Arbitrary<List<Fault>> isolateOnEvent() {
-        return when(startTime(), triggerEvents, isolateTriggeringNode(Arbitraries.of(0L, 500L, 3 * MS)));
+        return when(startTime(), faultTriggeringEvents, isolateTriggeringNode(Arbitraries.of(0L, 500L, 3 * MS)));
     }
 
     static Arbitrary<Fault> isolateTriggeringNode(Arbitrary<Long> delay) {
@@ -371,7 +371,7 @@ class FaultGenerator {
     private Arbitrary<List<Fault>> crashOnEvent() {
         return when(
                 startTime(),
-                triggerEvents,
+                faultTriggeringEvents,
                 fault(Arbitraries.of(0L, 200L, 3 * MS), downtime(), crash(Arbitraries.just(TRIGGERING_NODE))));
     }
 

@@ -47,7 +47,7 @@ public enum KvProfile {
         return methods;
     }
 
-    List<String> triggerEvents() {
+    List<String> faultTriggeringEvents() {
         return hasCrashes ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
     }
 }

@@ -48,7 +48,7 @@ public enum RaftProfile {
     }
 
     /** Events for which a fault may wait. */
-    List<String> triggerEvents() {
+    List<String> faultTriggeringEvents() {
         if (!hasCommands) {
             return RaftTriggerEvents.ELECTION_ONLY;
         }

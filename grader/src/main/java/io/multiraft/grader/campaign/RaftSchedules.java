@@ -29,7 +29,7 @@ public final class RaftSchedules {
     public RaftSchedules(RaftProfile profile) {
         this.profile = profile;
         this.faultGenerator = new FaultGenerator(
-                profile.methods(), profile.triggerEvents(), profile.hasCommands(), profile.hasCrashes());
+                profile.methods(), profile.faultTriggeringEvents(), profile.hasCommands(), profile.hasCrashes());
     }
 
     /** Returns the schedule that belongs to {@code seed}. May be called by any thread. */

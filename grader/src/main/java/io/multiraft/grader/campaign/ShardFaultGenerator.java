@@ -180,7 +180,7 @@ final class ShardFaultGenerator {
     }
 
     private Arbitrary<List<Fault>> when(Arbitrary<Fault> then) {
-        return FaultGenerator.when(startTime(), profile.triggerEvents(), then);
+        return FaultGenerator.when(startTime(), profile.faultTriggeringEvents(), then);
     }
 
     /**

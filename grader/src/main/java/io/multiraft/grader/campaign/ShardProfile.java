@@ -43,7 +43,7 @@ public enum ShardProfile {
         return methods;
     }
 
-    List<String> triggerEvents() {
+    List<String> faultTriggeringEvents() {
         List<String> events = new ArrayList<>(List.of(
                 ShardTriggerEvents.CONFIG_RECEIVED,
                 RaftTriggerEvents.LEADER_ELECTED,

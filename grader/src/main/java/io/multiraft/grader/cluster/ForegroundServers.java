@@ -55,9 +55,9 @@ public final class ForegroundServers {
 
     /**
      * Opens the data directory and the port of a server that reaches its peers through proxies. If the server does not
-     * listen at the address that its peers know, prints where it listens. The program that runs the proxies must point
-     * them at the printed address before {@link #start}, because a server may need a message from a peer to become
-     * ready.
+     * listen at the address that its peers know, prints where it listens. Point the proxies at the printed address
+     * before you call {@link #start}. That method waits until each server is ready, which may require a message from a
+     * peer.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
         String name = definition.identity().toString();

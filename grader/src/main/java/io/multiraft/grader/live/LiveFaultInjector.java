@@ -65,7 +65,7 @@ final class LiveFaultInjector {
      */
     Optional<String> run(LiveSchedule schedule) throws InterruptedException {
         for (LiveSchedule.Episode episode : schedule.episodes()) {
-            if (stop.await(episode.pauseMillis(), TimeUnit.MILLISECONDS)) {
+            if (stop.await(episode.gapMillis(), TimeUnit.MILLISECONDS)) {
                 return Optional.empty();
             }
             Optional<String> problem = run(episode);

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The fault schedule of a run. It consists of episodes with pauses in between; an episode begins when all servers have
- * recovered from the previous one. Therefore, the same schedule takes longer on a slow machine.
+ * The fault schedule of a run. It consists of episodes. Each episode waits until all servers have recovered from the
+ * previous one, leaves a gap without faults, and then injects its faults. Recovery takes longer on a slow machine, so
+ * the whole schedule does, too.
  *
  * @param seed seed from which the schedule was generated
  * @param seconds approximate length
@@ -29,11 +30,11 @@ public record LiveSchedule(
     /**
      * A fault, or several that overlap.
      *
-     * @param pauseMillis time without faults before the episode
-     * @param faults the faults, whose start times are relative to the end of the pause
+     * @param gapMillis length of the fault-free gap with which the episode begins
+     * @param faults the faults, whose start times are relative to the end of the gap
      */
     public record Episode(
-            @JsonProperty("pauseMillis") long pauseMillis,
+            @JsonProperty("gapMillis") long gapMillis,
             @JsonProperty("faults") List<LiveFault> faults) {
 
         public Episode {
@@ -41,7 +42,7 @@ public record LiveSchedule(
         }
 
         private long totalMillis() {
-            return pauseMillis
+            return gapMillis
                     + faults.stream().mapToLong(LiveFault::endMillis).max().orElse(0);
         }
     }
@@ -49,7 +50,10 @@ public record LiveSchedule(
     /** Approximate time until a restarted server is ready. */
     private static final long RESTART_MILLIS = 1_000;
 
-    /** In a run shorter than this, all faults and pauses are shortened, so that each kind still occurs. */
+    /**
+     * In a run shorter than this, all faults and the gaps between them are shortened, so that there is time for one
+     * fault of each {@link Kind}.
+     */
     private static final double FULL_LENGTH_SECONDS = 25;
 
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
@@ -57,7 +61,7 @@ public record LiveSchedule(
 
     private static final int OVERLAP_PERMILLE = 300;
 
-    /** Logs are compacted after 2 KiB to 32 KiB; the clients write several times as much in a minute. */
+    /** The compaction threshold is between 2 KiB and 32 KiB; the clients write several times as much in a minute. */
     private static final int MIN_COMPACT_BYTES_LOG2 = 11;
 
     private static final int MAX_COMPACT_BYTES_LOG2 = 15;

@@ -233,7 +233,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void run(long micros) {
         simulation.runUntil(simulation.nowMicros() + micros);
         judge.observe();
-        readJudge.observe();
+        readJudge.judgePendingReads();
     }
 
     private boolean runUntil(long timeout, BooleanSupplier condition) {

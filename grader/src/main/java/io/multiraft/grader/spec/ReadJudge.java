@@ -30,8 +30,8 @@ final class ReadJudge implements Observer {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    /** A read must complete this soon if the server is not the leader. */
-    private static final long IMMEDIATELY = 20 * MILLI;
+    /** A server that is not the leader must reject a read within this time. */
+    private static final long MAX_REJECTION_DELAY_MICROS = 20 * MILLI;
 
     /** A read, with its result if there is one. */
     static final class Read {
@@ -62,12 +62,12 @@ final class ReadJudge implements Observer {
     }
 
     private final Simulation simulation;
-    private final RaftJudge judge;
+    private final RaftJudge raftJudge;
     private final int majority;
     private final List<Read> pending = new ArrayList<>();
 
     /** The term of each request that the server has sent as a leader. */
-    private final Map<Message, Long> terms = new HashMap<>();
+    private final Map<Message, Long> termByRequest = new HashMap<>();
 
     /** The position of each request in the order of sending, starting at 0. */
     private final Map<Message, Long> sendOrder = new HashMap<>();
@@ -75,15 +75,15 @@ final class ReadJudge implements Observer {
     private SimNode node;
     private int reads;
 
-    ReadJudge(Simulation simulation, RaftJudge judge, int groupSize) {
+    ReadJudge(Simulation simulation, RaftJudge raftJudge, int groupSize) {
         this.simulation = simulation;
-        this.judge = judge;
+        this.raftJudge = raftJudge;
         this.majority = RaftSpecification.majority(groupSize);
     }
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        Read read = new Read(++reads, simulation.nowMicros(), judge.state(), terms.size());
+        Read read = new Read(++reads, simulation.nowMicros(), raftJudge.state(), sendOrder.size());
         pending.add(read);
         return read;
     }
@@ -113,8 +113,8 @@ final class ReadJudge implements Observer {
         if (message.isReply() || message.methodName().equals("RequestVote")) {
             return;
         }
-        sendOrder.put(message, (long) terms.size());
-        terms.put(
+        sendOrder.put(message, (long) sendOrder.size());
+        termByRequest.put(
                 message,
                 message.methodName().equals("AppendEntries")
                         ? message.parse(AppendEntriesRequest.parser()).getTerm()
@@ -124,7 +124,7 @@ final class ReadJudge implements Observer {
     /** Rule 3: a reply confirms the leadership only for reads that had arrived before the request was sent. */
     @Override
     public void onDeliver(Message message) {
-        Long term = message.isReply() ? terms.get(message.request()) : null;
+        Long term = message.isReply() ? termByRequest.get(message.request()) : null;
         if (term == null || node.ignores(message, simulation.nowMicros())) {
             return;
         }
@@ -135,25 +135,28 @@ final class ReadJudge implements Observer {
         }
     }
 
+    /** Called after the durability barrier: the server's writes are on disk, and its messages have been sent. */
     @Override
-    public void onEffectsReleased(SimNode released) {
-        observe();
+    public void onEffectsReleased(SimNode server) {
+        judgePendingReads();
     }
 
-    /** Judges all new results, and whether a result is overdue. */
-    void observe() {
+    /** Checks each new result, and fails if a read that must be rejected has been waiting for too long. */
+    void judgePendingReads() {
         for (Read read : pending) {
-            boolean isLeader = judge.state().role() == Role.LEADER
-                    && judge.state().term() == read.stateAtArrival.term()
+            boolean hasBeenLeaderSinceArrival = raftJudge.state().role() == Role.LEADER
+                    && raftJudge.state().term() == read.stateAtArrival.term()
                     && read.stateAtArrival.role() == Role.LEADER;
             Violation.unless(
-                    read.result != null || isLeader || simulation.nowMicros() - read.arrivedMicros <= IMMEDIATELY,
+                    read.result != null
+                            || hasBeenLeaderSinceArrival
+                            || simulation.nowMicros() - read.arrivedMicros <= MAX_REJECTION_DELAY_MICROS,
                     Property.LIVENESS,
                     () -> "n1 must return NotLeader for read " + read.number + ", because " + whyNotLeader(read));
             if (read.result instanceof ReadIndex.Ready ready) {
                 judgeReady(read, ready.index());
             } else if (read.result instanceof ReadIndex.NotLeader notLeader) {
-                judgeNotLeader(read, notLeader, isLeader);
+                judgeNotLeader(read, notLeader, hasBeenLeaderSinceArrival);
             }
         }
         pending.removeIf(read -> read.result != null);
@@ -184,27 +187,27 @@ final class ReadJudge implements Observer {
                                 : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
                         + " replied to requests that n1 sent after the read had arrived. To confirm its leadership,"
                         + " n1 needs such replies from " + Quantity.of(majority - 1, "server"));
-        LogModel log = judge.state().log();
-        long committed = judge.state().commitIndex();
+        LogModel log = raftJudge.state().log();
+        long committed = raftJudge.state().commitIndex();
         Violation.unless(
                 log.term(committed) == atArrival.term(),
                 Property.LINEARIZABILITY,
                 () -> facts + "it has not committed an entry of its term " + atArrival.term() + " yet");
-        long lastOfEarlierTerm = log.entries().stream()
+        long lastIndexOfEarlierTerms = log.entries().stream()
                 .filter(entry -> entry.getTerm() < atArrival.term())
                 .count();
-        long lowest = Math.max(atArrival.commitIndex(), lastOfEarlierTerm);
+        long lowest = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
         Violation.unless(
                 index >= lowest && index <= log.lastIndex(),
                 Property.LINEARIZABILITY,
-                () -> facts + "the read index must be at least " + lowest
-                        + ", because the entries up to there may have been committed"
-                        + " when the read arrived, and at most " + log.lastIndex() + ", where the log ends");
+                () -> facts + "the read index must be at least " + lowest + " and at most " + log.lastIndex()
+                        + ", the last index of the log. The entries up to " + lowest
+                        + " may have been committed when the read arrived");
     }
 
-    private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean isLeader) {
+    private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
         Violation.unless(
-                !isLeader,
+                !hasBeenLeaderSinceArrival,
                 Property.LIVENESS,
                 () -> "n1 returns NotLeader for read " + read.number + ", but it is the leader of term "
                         + read.stateAtArrival.term());

@@ -57,7 +57,7 @@ public final class ConfigTrial extends Trial {
     }
 
     /** Executes random steps. If they fail, the report describes fewer steps that fail in the same way. */
-    public void runRandomSteps(RandomSteps<?> steps) {
+    public void runRandomEvents(RandomSteps<?> steps) {
         execute(steps);
     }
 

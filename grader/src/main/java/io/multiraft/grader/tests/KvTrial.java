@@ -73,11 +73,11 @@ public final class KvTrial extends Trial {
      * scripted clients and a scripted Raft. If the test fails, the report describes a shorter sequence that fails in
      * the same way.
      */
-    public void runRandomSteps(ServiceTestProfile profile) {
+    public void runRandomEvents(ServiceTestProfile profile) {
         execute(ServiceModelTest.random(profile, implementations(), seed()));
     }
 
-    /** Like {@link #runRandomSteps}, but tests the client with scripted servers. */
+    /** Like {@link #runRandomEvents}, but tests the client with scripted servers. */
     public void runRandomClientSteps() {
         execute(ClientModelTest.random(implementations().kvClient(), seed()));
     }

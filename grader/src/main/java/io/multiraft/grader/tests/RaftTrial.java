@@ -58,7 +58,7 @@ public final class RaftTrial extends Trial {
      * Sends a server a random sequence of requests, replies and other events, and compares it with the specification
      * after each of them. If the server fails, the report describes a shorter sequence that fails in the same way.
      */
-    public void runRandomSteps(RaftTestProfile profile) {
+    public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));
     }
 }

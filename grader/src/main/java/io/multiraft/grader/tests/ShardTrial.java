@@ -62,11 +62,11 @@ public final class ShardTrial extends Trial {
      * config servers and other groups. If the test fails, the report describes a shorter sequence that fails in the
      * same way.
      */
-    public void runRandomSteps(ShardTestProfile profile) {
+    public void runRandomEvents(ShardTestProfile profile) {
         execute(ShardModelTest.random(profile, implementations(), seed()));
     }
 
-    /** Like {@link #runRandomSteps}, but tests the client with scripted groups and config servers. */
+    /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
         execute(ClientModelTest.randomForShardClient(implementations().shardClient(), seed()));
     }

@@ -37,8 +37,8 @@ class RulesTest {
     private static final TestCatalogue CATALOGUE = new TestCatalogue();
 
     /**
-     * A row of the table. {@code rule} is the number of the rule. For a requirement without a number, it is the string
-     * "text:".
+     * A row of the table. {@code rule} is the number of the rule. If the handout states a requirement in its prose
+     * instead of a numbered rule, {@code rule} is the literal marker "text:".
      */
     private record Row(String rule, String tests, String mutants) {}
 

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * keys are still answered from the memtable, and after a crash the memtable is rebuilt from the write-ahead log.
  */
 final class MemtableFlush {
-    /** Key of the checkpoint: the number of the log segment with which recovery begins. */
+    /** Key of the checkpoint: the number of the first write-ahead log segment that recovery replays. */
     static final PhysicalKey CHECKPOINT_KEY = PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, Keys.ofText("c"));
 
-    /** A throttled flush writes small batches, each of which takes about as long as a commit. */
+    /** A throttled flush writes small batches, each of which takes about as long as a sync of the write-ahead log. */
     private static final int THROTTLED_BATCH_BYTES = 32 << 10;
 
     private final LevelDb db;
@@ -33,12 +33,15 @@ final class MemtableFlush {
         this.throttle = throttle;
     }
 
-    /** Writes {@code memtable}. Afterwards, the log segments before number {@code checkpoint} are obsolete. */
+    /**
+     * Writes {@code memtable}. Afterwards, the segments of the write-ahead log with a number lower than
+     * {@code checkpoint} are obsolete.
+     */
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // Write the checkpoint twice. During recovery, LevelDB may mistake a damaged last batch for an incomplete one
-        // and drop it; then only the second copy is lost.
+        // During recovery, LevelDB may silently drop its last batch if it is damaged. So write the checkpoint a second
+        // time, in an extra batch: losing this batch does no harm.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();

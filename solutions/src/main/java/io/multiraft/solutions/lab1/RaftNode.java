@@ -38,10 +38,11 @@ import java.util.function.Consumer;
  * One server of a Raft group. The sections of this class follow Figure 2 of the Raft paper: state, RequestVote,
  * AppendEntries, InstallSnapshot (Figure 13), rules for servers. Comments such as "AppendEntries 3" and "Leaders 4"
  * cite a rule by its box in the figure and its position there; "Deviation" marks a difference from the paper.
+ * "ReadIndex 2" is the second step of the algorithm in section 6.4 of the Raft dissertation.
  *
  * <p>The durable writes of a handler are on disk before its reply and its requests are sent (see
- * {@link io.multiraft.storage.Durability}). It therefore matters what a handler saves, but not when. Only AppendEntries
- * requests need not wait for the disk, see {@link #BEFORE_FSYNC}.
+ * {@link io.multiraft.storage.Durability}). So a handler may save its changes at any point before it returns.
+ * AppendEntries requests are an exception: they may be sent before the writes are on disk, see {@link #BEFORE_FSYNC}.
  *
  * <p>The class is long, because all rules of Figure 2 and Figure 13 are together in one place.
  */
@@ -79,7 +80,10 @@ final class RaftNode implements Raft {
 
     private long lastApplied;
 
-    /** True while {@link #applyCommitted} runs. If the state machine proposes a command, the method is called again. */
+    /**
+     * True while {@link #applyCommitted} runs. Guards against re-entry: the state machine may call propose while it
+     * applies an entry.
+     */
     private boolean applying;
 
     // region 1D
@@ -209,12 +213,15 @@ final class RaftNode implements Raft {
         storeEntries(prevLogIndex, request.getEntriesList());
         // AppendEntries 5: advance commitIndex to leaderCommit, but not past the last new entry
         commitUpTo(Math.min(request.getLeaderCommit(), prevLogIndex + request.getEntriesCount()));
-        snapshotReceiver.discardIfCommitted(commitIndex);
+        snapshotReceiver.discardIfCaughtUp(commitIndex);
         return Replies.appendEntries(currentTerm, true);
         // endregion
     }
 
-    /** AppendEntries 3 and 4: stores the leader's {@code entries} after {@code prevLogIndex}, where the logs match. */
+    /**
+     * AppendEntries 3 and 4: stores the leader's {@code entries} after {@code prevLogIndex}. The logs are known to
+     * match up to that index.
+     */
     void storeEntries(long prevLogIndex, List<LogEntry> entries) {
         // region 1B | throw new TodoException("1B", "remove conflicting entries and append new ones");
         int matching = log.countMatching(prevLogIndex, entries);
@@ -304,7 +311,7 @@ final class RaftNode implements Raft {
     }
 
     /**
-     * Converts this server to a follower that does not know the leader yet. A leader that steps down also stops its
+     * Converts this server to a follower that does not know the leader yet. A leader that steps down also stops sending
      * heartbeats and snapshots, fails its pending reads and starts its election timer.
      */
     void becomeFollower(String reason) {
@@ -452,7 +459,7 @@ final class RaftNode implements Raft {
         return appendEntriesAfter(follower.nextIndex() - 1).build();
     }
 
-    /** An AppendEntries whose prevLogIndex is {@code index}, or compactedIndex if that is higher; no entries yet. */
+    /** A builder for an AppendEntries with prevLogIndex = max(index, compactedIndex). The caller may add entries. */
     private AppendEntriesRequest.Builder appendEntriesAfter(long index) {
         long prevLogIndex = Math.max(index, log.compactedIndex());
         return AppendEntriesRequest.newBuilder()
@@ -464,8 +471,8 @@ final class RaftNode implements Raft {
     }
 
     /**
-     * Sends an AppendEntries. If currentTerm has changed since the request was sent, passes the reply's term to
-     * {@link #observeTerm} and ignores the rest of the reply.
+     * Sends an AppendEntries. Passes the term of every reply to {@link #observeTerm}. Then handles the reply only if
+     * this server is still the leader of the request's term.
      */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
         // region 1A | throw new TodoException("1A", "send an AppendEntries and handle a reply in the same term");
@@ -609,7 +616,10 @@ final class RaftNode implements Raft {
         // endregion
     }
 
-    /** Handles a reply to a request of this term. {@code round} was the latest read round when the request was sent. */
+    /**
+     * Records that {@code peer} has replied to an AppendEntries of the current term. {@code round} was the latest read
+     * round when the request was sent.
+     */
     void confirmLeadership(Leader leader, Address peer, long round) {
         // region 2D |
         leader.pendingReads().confirm(peer, round);
@@ -696,7 +706,7 @@ final class RaftNode implements Raft {
     // endregion
     /** Sends the next chunk or, if the follower needs no more chunks, the entries after the snapshot. */
     void handleInstallSnapshotReply(Progress follower, InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
-        // region 1D | throw new TodoException("1D", "send the next chunk or, after the last one, entries");
+        // region 1D | throw new TodoException("1D", "send the next chunk, or the entries after the snapshot");
         Optional<SnapshotSender> current = follower.snapshotSender().filter(sender -> sender.isCurrentChunk(chunk));
         if (reply.getDone()) {
             current.ifPresent(sender -> follower.endSnapshot());

@@ -69,7 +69,7 @@ final class SnapshotReceiver {
     }
 
     /** Removes the partial snapshot if all entries that it includes have been committed here in the meantime. */
-    void discardIfCommitted(long commitIndex) {
+    void discardIfCaughtUp(long commitIndex) {
         // region 1D |
         if (currentSnapshot.isPresent() && currentSnapshot.get().lastIncludedIndex() <= commitIndex) {
             discard();

@@ -7,7 +7,7 @@ import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
 import java.util.Optional;
 
-/** Read access to a single bucket of the group's state. The bucket looks like a state of its own. */
+/** Read access to a single bucket of the group's state. Callers see only the keys of this bucket. */
 class BucketReader implements StateReader {
     private final StateReader state;
     private final int bucket;

@@ -93,9 +93,9 @@ class SnapshotTransferTest {
     void aPartialSnapshotIsRemovedWhenItsEntriesAreCommitted() {
         fill(List.of(50, 50));
         receiver.accept(sender(7, 60).chunkToSend(0));
-        receiver.discardIfCommitted(6);
+        receiver.discardIfCaughtUp(6);
         assertThat(received()).hasSize(1);
-        receiver.discardIfCommitted(7);
+        receiver.discardIfCaughtUp(7);
         assertThat(received()).isEmpty();
     }
 

@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>After {@code :info} the operation stays pending, and its process calls nothing else. {@code :fail} means that the
- * operation was refused and had no effect; in the format {@code kv}, {@code :value} is the reason. A read that fails in
- * the format {@code etcd-register-cas} has an unknown result.
+ * operation was refused and had no effect; in the format {@code kv}, {@code :value} is the reason. In the format {@code etcd-register-cas}, a read that ends with {@code :fail} has an unknown result.
  *
- * <p>In the format {@code kv-partitioned} every key initially has the value {@code ""}. In the format {@code kv} no key
- * exists initially, and {@code :value nil} in the return of a get or a delete means that there was no such key.
+ * <p>{@code kv-partitioned} is the format of Porcupine, a checker that partitions such a history by key. In this
+ * format, every key initially has the value {@code ""}. In the format {@code kv} no key exists initially, and {@code
+ * :value nil} in the return of a get or a delete means that there was no such key.
  */
 final class HistoryFile {
     private static final Pattern KV_LINE =
@@ -67,16 +67,16 @@ final class HistoryFile {
                         .read(lines, new RegisterModel());
             default ->
                 throw new IllegalArgumentException(
-                        file + ": there is no model " + format + "; use kv-partitioned, kv or etcd-register-cas");
+                        file + ": unknown format " + format + "; use kv-partitioned, kv or etcd-register-cas");
         };
     }
 
     private static void parseKvLine(
-            Matcher line, LineReader<KvModel.Input, KvModel.Output> reader, boolean isPartitionedFormat) {
+            Matcher line, LineReader<KvModel.Input, KvModel.Output> reader, boolean isPorcupineFormat) {
         KvModel.Kind kind = KvModel.Kind.valueOf(line.group(3).toUpperCase(Locale.ROOT));
         String type = line.group(2);
         Optional<String> value = Optional.ofNullable(line.group(6));
-        if (isPartitionedFormat && (kind == KvModel.Kind.DELETE || (!type.equals("invoke") && !type.equals("ok")))) {
+        if (isPorcupineFormat && (kind == KvModel.Kind.DELETE || (!type.equals("invoke") && !type.equals("ok")))) {
             throw new IllegalArgumentException("kv-partitioned does not support :delete, :fail and :info");
         }
         boolean isWrite = kind == KvModel.Kind.PUT || kind == KvModel.Kind.APPEND;
@@ -90,15 +90,14 @@ final class HistoryFile {
                         reader.pendingInput(line.group(1)),
                         Optional.of(new KvModel.Refused(value.orElse(""))));
             default ->
-                reader.recordReturn(line.group(1), input, Optional.of(parseKvOutput(kind, value, isPartitionedFormat)));
+                reader.recordReturn(line.group(1), input, Optional.of(parseKvOutput(kind, value, isPorcupineFormat)));
         }
     }
 
-    private static KvModel.Output parseKvOutput(
-            KvModel.Kind kind, Optional<String> value, boolean isPartitionedFormat) {
+    private static KvModel.Output parseKvOutput(KvModel.Kind kind, Optional<String> value, boolean isPorcupineFormat) {
         return switch (kind) {
             case GET ->
-                !isPartitionedFormat && value.isEmpty() ? new KvModel.NoSuchKey() : new KvModel.Found(value.orElse(""));
+                !isPorcupineFormat && value.isEmpty() ? new KvModel.NoSuchKey() : new KvModel.Found(value.orElse(""));
             case PUT, APPEND -> new KvModel.Done();
             case DELETE -> value.isEmpty() ? new KvModel.NoSuchKey() : new KvModel.Done();
         };

@@ -16,7 +16,7 @@ import java.util.Map;
 /** Remembers the last request and the last reply of each bucket transfer, to explain why a group waits for a bucket. */
 public final class TransferLog implements Observer {
 
-    /** A transfer: the bucket, and the version with which its previous owner lost it. */
+    /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
     private record Transfer(int bucket, long version) {}
 
     private static final class Messages {
@@ -56,20 +56,21 @@ public final class TransferLog implements Observer {
         return transfers.computeIfAbsent(transfer, key -> new Messages());
     }
 
-    /** Why a group still waits for {@code bucket}, as a clause. */
+    /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
     public String explainDelay(BucketState bucket) {
         Messages messages = transfers.get(new Transfer(bucket.getBucket(), bucket.getFromVersion()));
         if (messages == null || messages.lastRequest == null) {
             return "nobody has asked group " + bucket.getFromGid() + " for it, and that group has not sent it unasked";
         }
         Message request = messages.lastRequest;
-        String last = request.from() + (request.methodName().equals("Pull") ? " last asked " : " last sent a chunk to ")
-                + request.to() + " at " + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
+        String lastRequestText =
+                request.from() + (request.methodName().equals("Pull") ? " last asked " : " last sent a chunk to ")
+                        + request.to() + " at " + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
         Message reply = messages.lastReply;
         if (reply == null) {
-            return last + ", but no reply has arrived";
+            return lastRequestText + ", but no reply has arrived";
         }
-        return last + ", and the last reply"
+        return lastRequestText + ", and the last reply"
                 + (reply.from().equals(request.to()) ? "" : ", from " + reply.from() + ",") + " was "
                 + errorOf(reply);
     }

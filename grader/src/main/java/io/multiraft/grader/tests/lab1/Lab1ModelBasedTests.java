@@ -18,7 +18,7 @@ final class Lab1ModelBasedTests {
             runs = 800,
             hasRandomRuns = true)
     void aServerFollowsFigure2InEveryElection(RaftTrial trial) {
-        trial.runRandomSteps(RaftTestProfile.ELECTION);
+        trial.runRandomEvents(RaftTestProfile.ELECTION);
     }
 
     @Graded(
@@ -28,7 +28,7 @@ final class Lab1ModelBasedTests {
             runs = 1_000,
             hasRandomRuns = true)
     void aServerFollowsFigure2WhenItReplicatesEntries(RaftTrial trial) {
-        trial.runRandomSteps(RaftTestProfile.REPLICATION);
+        trial.runRandomEvents(RaftTestProfile.REPLICATION);
     }
 
     @Graded(
@@ -38,7 +38,7 @@ final class Lab1ModelBasedTests {
             runs = 1_000,
             hasRandomRuns = true)
     void aServerFollowsFigure2AfterRestarts(RaftTrial trial) {
-        trial.runRandomSteps(RaftTestProfile.PERSISTENCE);
+        trial.runRandomEvents(RaftTestProfile.PERSISTENCE);
     }
 
     @Graded(
@@ -48,6 +48,6 @@ final class Lab1ModelBasedTests {
             runs = 4_000,
             hasRandomRuns = true)
     void aServerFollowsFigure13WhenLogsAreCompacted(RaftTrial trial) {
-        trial.runRandomSteps(RaftTestProfile.COMPACTION);
+        trial.runRandomEvents(RaftTestProfile.COMPACTION);
     }
 }

@@ -21,7 +21,7 @@ final class Lab2ModelBasedTests {
             runs = 600,
             hasRandomRuns = true)
     void eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders(KvTrial trial) {
-        trial.runRandomSteps(ServiceTestProfile.OPERATIONS);
+        trial.runRandomEvents(ServiceTestProfile.OPERATIONS);
     }
 
     @Graded(
@@ -31,7 +31,7 @@ final class Lab2ModelBasedTests {
             runs = 1_000,
             hasRandomRuns = true)
     void eachCommandTakesEffectOnceInEveryOrderOfDuplicates(KvTrial trial) {
-        trial.runRandomSteps(ServiceTestProfile.SESSIONS);
+        trial.runRandomEvents(ServiceTestProfile.SESSIONS);
     }
 
     @Graded(
@@ -51,7 +51,7 @@ final class Lab2ModelBasedTests {
             runs = 500,
             hasRandomRuns = true)
     void aServerHasTheRightStateAfterEveryOrderOfRestartsAndSnapshots(KvTrial trial) {
-        trial.runRandomSteps(ServiceTestProfile.SNAPSHOTS);
+        trial.runRandomEvents(ServiceTestProfile.SNAPSHOTS);
     }
 
     @Graded(
@@ -61,7 +61,7 @@ final class Lab2ModelBasedTests {
             runs = 500,
             hasRandomRuns = true)
     void eachReadReturnsTheLatestValueInEveryOrderOfCommandsAndLeaders(KvTrial trial) {
-        trial.runRandomSteps(ServiceTestProfile.READS);
+        trial.runRandomEvents(ServiceTestProfile.READS);
     }
 
     @Graded(
@@ -71,6 +71,6 @@ final class Lab2ModelBasedTests {
             runs = 300,
             hasRandomRuns = true)
     void aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections(RaftTrial trial) {
-        trial.runRandomSteps(RaftTestProfile.READS);
+        trial.runRandomEvents(RaftTestProfile.READS);
     }
 }

@@ -264,7 +264,7 @@ final class Lab3HistoryTests {
             }
             ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));
         }
-        trial.runRandomSteps(ConfigModelTest.random(trial, ConfigModelTest.BUCKET_COUNTS));
+        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigModelTest.BUCKET_COUNTS));
     }
 
     private static void expectStops(String action, Runnable runnable) {

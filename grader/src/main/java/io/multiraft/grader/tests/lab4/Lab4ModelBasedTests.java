@@ -24,7 +24,7 @@ final class Lab4ModelBasedTests {
             runs = 200,
             hasRandomRuns = true)
     void aGroupExecutesExactlyTheCommandsOnItsBuckets(ShardTrial trial) {
-        trial.runRandomSteps(ShardTestProfile.ROUTING);
+        trial.runRandomEvents(ShardTestProfile.ROUTING);
     }
 
     @Graded(
@@ -44,7 +44,7 @@ final class Lab4ModelBasedTests {
             runs = 300,
             hasRandomRuns = true)
     void bucketsMoveCompletelyInEveryOrderOfEvents(ShardTrial trial) {
-        trial.runRandomSteps(ShardTestProfile.MIGRATION);
+        trial.runRandomEvents(ShardTestProfile.MIGRATION);
     }
 
     @Graded(
@@ -54,7 +54,7 @@ final class Lab4ModelBasedTests {
             runs = 100,
             hasRandomRuns = true)
     void aGroupServesEachBucketThatItHas(ShardTrial trial) {
-        trial.runRandomSteps(ShardTestProfile.AVAILABILITY);
+        trial.runRandomEvents(ShardTestProfile.AVAILABILITY);
     }
 
     @Graded(
@@ -64,6 +64,6 @@ final class Lab4ModelBasedTests {
             runs = 200,
             hasRandomRuns = true)
     void frozenCopiesAreDeletedWhenTheNextOwnerHasThem(ShardTrial trial) {
-        trial.runRandomSteps(ShardTestProfile.GARBAGE);
+        trial.runRandomEvents(ShardTestProfile.GARBAGE);
     }
 }

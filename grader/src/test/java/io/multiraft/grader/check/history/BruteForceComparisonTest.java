@@ -32,7 +32,7 @@ class BruteForceComparisonTest {
     private enum Outcome {
         CORRECT,
         ARBITRARY_OUTPUT,
-        UNKNOWN,
+        UNKNOWN_OUTPUT,
         REFUSED,
         PENDING_WITH_EFFECT,
         PENDING_WITHOUT_EFFECT
@@ -60,7 +60,7 @@ class BruteForceComparisonTest {
                         Arbitraries.frequencyOf(
                                 Tuple.of(10, Arbitraries.just(Outcome.CORRECT)),
                                 Tuple.of(4, Arbitraries.just(Outcome.ARBITRARY_OUTPUT)),
-                                Tuple.of(1, Arbitraries.just(Outcome.UNKNOWN)),
+                                Tuple.of(1, Arbitraries.just(Outcome.UNKNOWN_OUTPUT)),
                                 Tuple.of(1, Arbitraries.just(Outcome.REFUSED)),
                                 Tuple.of(3, Arbitraries.just(Outcome.PENDING_WITH_EFFECT)),
                                 Tuple.of(2, Arbitraries.just(Outcome.PENDING_WITHOUT_EFFECT))))
@@ -71,15 +71,15 @@ class BruteForceComparisonTest {
     }
 
     /**
-     * A store that executes each operation at the moment when it returns, and records the history that clients observe.
+     * A store in which each operation takes effect at its return event. It records the history that clients observe.
      */
     private static final class Store {
-        private static final int[] IDLE = {-1, -1, -1, -1};
+        private static final int[] NO_PENDING_OPERATIONS = {-1, -1, -1, -1};
 
         private final KvModel model;
         private final History<Input, Output> history = new History<>();
-        private final int[] pendingOperations = IDLE.clone();
-        /** A client whose operation stays pending continues under another number. */
+        private final int[] pendingOperations = NO_PENDING_OPERATIONS.clone();
+        /** The id of each client in the history. A client gets a new id after an operation that never returns. */
         private final int[] clientNumbers = {0, 1, 2, 3};
 
         private final List<Optional<Rope>> states = new ArrayList<>(List.of(Optional.empty(), Optional.empty()));
@@ -114,7 +114,7 @@ class BruteForceComparisonTest {
                 case CORRECT -> history.recordReturn(operation, Optional.of(correctOutput(input.kind(), state)), 1);
                 case ARBITRARY_OUTPUT ->
                     history.recordReturn(operation, Optional.of(arbitraryOutput(input.kind(), event.value())), 1);
-                case UNKNOWN -> history.recordReturn(operation, Optional.empty(), 1);
+                case UNKNOWN_OUTPUT -> history.recordReturn(operation, Optional.empty(), 1);
                 case REFUSED -> history.recordReturn(operation, Optional.of(new KvModel.Refused("too large")), 1);
                 case PENDING_WITH_EFFECT, PENDING_WITHOUT_EFFECT -> clientNumbers[event.client()] += 4;
             }
@@ -220,23 +220,23 @@ class BruteForceComparisonTest {
         for (int number : numbers) {
             int client = number % 4;
             long value = number / 4 % 3;
-            long other = number / 12 % 3;
+            long secondValue = number / 12 % 3; // new value of a compare-and-set, or the arbitrary result of a read
             if (pendingOperations[client] < 0) {
                 RegisterModel.Input input = switch (number / 36 % 3) {
                     case 0 -> new RegisterModel.Read();
                     case 1 -> new RegisterModel.Write(value);
-                    default -> new RegisterModel.CompareAndSet(value, other);
+                    default -> new RegisterModel.CompareAndSet(value, secondValue);
                 };
                 pendingOperations[client] = history.recordCall(client, input, 0);
                 continue;
             }
             RegisterModel.Input input =
                     history.operations().get(pendingOperations[client]).input();
-            int outcome = number / 108; // 0: no return, 1: unknown output, 2 and 3: correct, 4: usually wrong
+            int outcome = number / 108; // 0: no return, 1: unknown output, 2 and 3: correct, 4: arbitrary output
             Optional<Long> next = model.step(state, input, Optional.empty()).orElseThrow();
             boolean success = !(input instanceof RegisterModel.CompareAndSet cas)
                     || (state.equals(Optional.of(cas.expected())) ^ (outcome == 4));
-            Optional<Long> read = outcome == 4 ? Optional.of(other) : state;
+            Optional<Long> read = outcome == 4 ? Optional.of(secondValue) : state;
             Optional<Long> readValue = input instanceof RegisterModel.Read ? read : Optional.empty();
             if (outcome > 0) {
                 history.recordReturn(

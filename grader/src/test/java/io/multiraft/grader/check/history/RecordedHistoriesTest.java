@@ -97,7 +97,7 @@ class RecordedHistoriesTest {
                 "kv-partitioned | {:process 0, :type :invoke, :f :delete, :key \"a\", :value nil} | 1: kv-partitioned does not support",
                 "etcd-register-cas | INFO  jepsen.util - 0  :invoke :cas 3               | 1: a :cas needs two values",
                 "etcd-register-cas | INFO  jepsen.util - 0  :invoke :write nil           | 1: the value does not match the operation",
-                "zookeeper      | nonsense                                                | there is no model zookeeper",
+                "zookeeper      | nonsense                                                | unknown format zookeeper",
             })
     void anInvalidLineIsReported(String model, String lines, String message) throws IOException {
         RecordedHistories recorded = historiesWithTable(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
