@@ -31,10 +31,16 @@ final class ActivityText {
 
     private static String describeLastSent(SimNode node) {
         Message last = node.lastSent();
-        return last == null
-                ? "has not sent any requests since it started"
-                : "last sent " + (last.isReply() ? "a reply to " : "") + last.methodName() + " to " + last.to() + " at "
-                        + seconds(last.sentMicros());
+        if (last == null) {
+            return "has not sent any requests since it started";
+        }
+        String sent = "sent " + (last.isReply() ? "a reply to " : "") + last.methodName() + " to " + last.to() + " at "
+                + seconds(last.sentMicros());
+        Message reply = node.laterReply();
+        return reply == null
+                ? "last " + sent
+                : sent + " and after that only replies, the last one to " + reply.to() + " at "
+                        + seconds(reply.sentMicros());
     }
 
     private static String describeNextTimer(SimNode node) {

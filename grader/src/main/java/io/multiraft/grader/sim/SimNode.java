@@ -83,6 +83,9 @@ public final class SimNode {
     /** The last message since the start, except replies to scripted peers; null if there is none. */
     private Message lastSent;
 
+    /** The last reply to a scripted peer after {@link #lastSent}; null if there is none. */
+    private Message laterReply;
+
     private int clockPermille = 1000;
 
     /** Virtual time at which the clock last changed its speed, and what the clock showed then. */
@@ -187,7 +190,7 @@ public final class SimNode {
         pendingRequests.clear();
         pendingTasks.clear();
         timers.clear();
-        lastSent = null;
+        setLastSent(null);
         port = null;
         storage = null;
     }
@@ -271,6 +274,15 @@ public final class SimNode {
 
     void setLastSent(Message message) {
         lastSent = message;
+        laterReply = null;
+    }
+
+    Message laterReply() {
+        return laterReply;
+    }
+
+    void setLaterReply(Message reply) {
+        laterReply = reply;
     }
 
     Message removePendingRequest(long requestId) {

@@ -539,6 +539,8 @@ public final class Simulation {
     private void send(SimNode node, Message message) {
         if (!message.isReply() || !scriptedPeers.containsKey(message.to())) {
             node.setLastSent(message);
+        } else {
+            node.setLaterReply(message);
         }
         recordSend(message);
         for (Observer observer : observers) {

@@ -987,8 +987,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             GroupModel state = neighbour.state();
             if (!state.copies().isEmpty()) {
                 Handover handover = state.copies().firstKey();
-                return Optional.of("group 1 has not asked group " + neighbour.gid() + " to delete bucket "
-                        + handover.bucket() + ", which that group lost with version " + handover.version());
+                return Optional.of("group " + neighbour.gid() + " still has its frozen copy of bucket "
+                        + handover.bucket() + ", which it lost with version " + handover.version()
+                        + ". Group 1 must send Delete requests until the reply is OK");
             } else if (!state.pendingDeletions().isEmpty()) {
                 Handover handover = state.pendingDeletions().first();
                 return Optional.of("no server of group 1 has replied OK to the Delete requests for bucket "

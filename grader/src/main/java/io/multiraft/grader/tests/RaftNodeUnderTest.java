@@ -284,6 +284,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return peer(peer).take(RaftServiceGrpc.getAppendEntriesMethod(), filter);
     }
 
+    /** Returns {@code logRule}, unless the request itself is wrong: a candidate has no entry of its new term. */
+    public static String ruleForWrongLastEntry(RequestVoteRequest request, String logRule) {
+        return request.getLastLogTerm() == request.getTerm()
+                ? "RequestVote: lastLogTerm is the term of the last entry, not the current term (§5.4.1)."
+                : logRule;
+    }
+
     private <Q> Incoming<Q> await(
             int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, String description) {
         List<Incoming<Q>> received = new ArrayList<>();
@@ -302,7 +309,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         if (received.isEmpty()) {
             throw new Violation(
                     Property.PROTOCOL,
-                    "Within " + timeoutMicros / 1_000 + " ms, n1 did not send n" + peer + " " + description + ". "
+                    "In the last " + timeoutMicros / 1_000 + " ms, n1 did not send n" + peer + " " + description + ". "
                             + (others.isEmpty()
                                     ? simulation.describeActivity(members)
                                     : "The last " + rpc.getBareMethodName() + " that it sent instead was: "

@@ -80,9 +80,8 @@ public final class StoreClient {
                 isExecuted(pending),
                 Property.LIVENESS,
                 () -> "A client must get a result within 10 s, because there are no faults that affect it, but "
-                        + address
-                        + " got " + pending + " for "
-                        + command.getOperation() + " of the " + keyDescription.apply(command.getKey()));
+                        + address + " got none for " + command.getOperation() + " of the "
+                        + keyDescription.apply(command.getKey()) + (pending.isDone() ? ". It " + pending : ""));
         return pending.result().orElseThrow();
     }
 

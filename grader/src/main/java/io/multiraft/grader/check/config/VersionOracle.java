@@ -62,11 +62,11 @@ public final class VersionOracle implements Observer {
         }
         checker.recordServerConfig(node.toString(), latest);
         firstConfigByIndex.putIfAbsent(sample.index(), new ObservedConfig(sample.latestReply(), latest, node));
-        checkVersionStep(node, sample.index() - 1, sample.index());
-        checkVersionStep(node, sample.index(), sample.index() + 1);
+        checkVersionStep(sample.index() - 1, sample.index());
+        checkVersionStep(sample.index(), sample.index() + 1);
     }
 
-    private void checkVersionStep(SimNode node, long index, long next) {
+    private void checkVersionStep(long index, long next) {
         ObservedConfig before = firstConfigByIndex.get(index);
         ObservedConfig after = firstConfigByIndex.get(next);
         if (before == null || after == null) {
@@ -76,9 +76,12 @@ public final class VersionOracle implements Observer {
         if (step < 0 || step > 1) {
             throw new Violation(
                     Property.CONFIG_HISTORY,
-                    "A command creates at most one version, but on " + node + " the entry at index " + next
-                            + " led from version " + before.latest().version() + " to version "
-                            + after.latest().version() + ".");
+                    "The latest version was " + before.latest().version() + " on " + before.node() + " after index "
+                            + index + ", but " + after.latest().version() + " on " + after.node() + " after index "
+                            + next + ". "
+                            + (step < 0
+                                    ? "A server must not lose a version."
+                                    : "A command creates at most one version."));
         }
     }
 

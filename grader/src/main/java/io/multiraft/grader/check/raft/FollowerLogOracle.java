@@ -13,8 +13,10 @@ import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,6 +29,11 @@ final class FollowerLogOracle extends RaftOracle {
 
     /** For each server: the terms of the entries in its log, by index, as far as its messages reveal them. */
     private final Map<Address, TreeMap<Long, Long>> logs = new HashMap<>();
+
+    private record ClaimedEntry(Address server, long index, long term) {}
+
+    /** Entries that became known from a RequestVote. In a contradiction, this request may be what is wrong. */
+    private final Set<ClaimedEntry> claimedEntries = new HashSet<>();
 
     @Override
     void onCrash(SimNode node) {
@@ -45,6 +52,10 @@ final class FollowerLogOracle extends RaftOracle {
     @Override
     void onSent(Message message, RequestVoteRequest request) {
         TreeMap<Long, Long> log = logs.computeIfAbsent(message.from(), key -> new TreeMap<>());
+        Long known = log.get(request.getLastLogIndex());
+        if (known == null || known != request.getLastLogTerm()) {
+            claimedEntries.add(new ClaimedEntry(message.from(), request.getLastLogIndex(), request.getLastLogTerm()));
+        }
         log.tailMap(request.getLastLogIndex(), true).clear();
         log.put(request.getLastLogIndex(), request.getLastLogTerm());
     }
@@ -72,14 +83,22 @@ final class FollowerLogOracle extends RaftOracle {
                 Property.LOG_MATCHING,
                 () -> message.from() + " accepts an AppendEntries of " + request.getLeader() + ", the leader of term "
                         + request.getTerm() + ", with prevLogIndex " + request.getPrevLogIndex() + " and prevLogTerm "
-                        + request.getPrevLogTerm() + ". But the term of its entry at this index is " + term
-                        + ". AppendEntries 2: reply false if the terms differ (§5.3).");
+                        + request.getPrevLogTerm() + ". "
+                        + describeConflict(message.from(), request.getPrevLogIndex(), term));
         if (index > 0) {
             put(log, index, request.getPrevLogTerm());
         }
         for (LogEntry entry : request.getEntriesList()) {
             put(log, ++index, entry.getTerm());
         }
+    }
+
+    private String describeConflict(Address server, long index, long term) {
+        String rule = "AppendEntries 2: reply false if the terms differ (§5.3).";
+        return claimedEntries.contains(new ClaimedEntry(server, index, term))
+                ? "But its earlier RequestVote named term " + term
+                        + " for this index. Either that request was wrong, or it violates " + rule
+                : "But the term of its entry at this index is " + term + ". " + rule;
     }
 
     /** Unless the entry was known, the server may have deleted a conflicting one and all that follow it. */

@@ -75,7 +75,10 @@ public final class RaftMonitor implements Observer {
 
     /** Who leads the group now, as a sentence. A leader is deposed as soon as a higher term has begun. */
     public String describeLeader() {
-        if (leaderTerm() == 0) {
+        if (group.size() == 1) {
+            // terms and leaders are known only from the messages between servers
+            return "The group has only one server.";
+        } else if (leaderTerm() == 0) {
             return "No leader has been elected yet; the highest term is " + highestTerm() + ".";
         } else if (highestTerm() > leaderTerm()) {
             return "There is no leader: the last one led term " + leaderTerm() + ", and the highest term is "

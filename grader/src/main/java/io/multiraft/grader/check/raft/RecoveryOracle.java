@@ -107,7 +107,7 @@ final class RecoveryOracle extends RaftOracle {
                 !reply.getVoteGranted(),
                 Property.DURABILITY,
                 () -> node + " voted for " + vote.candidate() + " in term " + vote.term()
-                        + ", but this vote is not in its storage. After a restart it would vote for " + other
+                        + ", but this vote is not stored or not loaded. After a restart it would vote for " + other
                         + " in the same term.");
         Violation.unless(
                 reply.getTerm() >= vote.term(),
@@ -139,7 +139,7 @@ final class RecoveryOracle extends RaftOracle {
                 Property.DURABILITY,
                 () -> node + " confirmed to " + log.leader() + " that it has the log up to "
                         + entry(log.index(), log.entryTerm())
-                        + ", but it has not stored this entry durably. After a crash it could be missing.");
+                        + ", but it does not store this entry durably, or does not load it. After a crash it could be missing.");
         if (log.term() > 1) {
             checkTerm(node, log.term());
         }

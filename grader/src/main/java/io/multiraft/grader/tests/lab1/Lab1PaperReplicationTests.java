@@ -269,7 +269,7 @@ final class Lab1PaperReplicationTests {
         n1.expect(
                 voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
                 Property.LOG_MATCHING,
-                rule,
+                RaftNodeUnderTest.ruleForWrongLastEntry(voteRequest, rule),
                 "The last entry of n1 should be " + index + "@" + term + ", but its next RequestVote names "
                         + voteRequest.getLastLogIndex() + "@" + voteRequest.getLastLogTerm() + NOTATION);
     }

@@ -503,7 +503,7 @@ final class Lab1PaperSnapshotTests {
         n1.expect(
                 voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
                 Property.LOG_MATCHING,
-                rule,
+                RaftNodeUnderTest.ruleForWrongLastEntry(voteRequest, rule),
                 "The last entry of n1 should be at index " + index + " with term " + term
                         + ", but its next RequestVote names index " + voteRequest.getLastLogIndex() + " with term "
                         + voteRequest.getLastLogTerm());

@@ -72,7 +72,7 @@ final class Lab1ScenarioElectionTests {
                             + ", but its term is " + cluster.termLedBy(newLeader));
             cluster.rejoin(oldLeader);
             cluster.expectStableLeader(
-                    OBSERVATION_TIME, "n" + oldLeader + " is back and must follow the leader of the higher term");
+                    OBSERVATION_TIME, "n" + oldLeader + " is no longer isolated and there are no other faults");
         }
     }
 

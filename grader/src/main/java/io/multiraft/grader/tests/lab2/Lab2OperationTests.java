@@ -177,8 +177,10 @@ final class Lab2OperationTests {
         cluster.expect(
                 found.getValue().size() == maxValueBytes && found.getValue().byteAt(maxValueBytes - 1) == 'w',
                 Property.LINEARIZABILITY,
-                "A rejected append must change nothing, so the next append still fits, but a read returned "
-                        + found.getValue().size() + " bytes");
+                "After a rejected append of \"vv\" and a successful append of \"w\", the value must have "
+                        + maxValueBytes + " bytes and end with \"w\", but a read returned "
+                        + found.getValue().size() + " bytes"
+                        + (found.getValue().size() == maxValueBytes ? " with a different last byte" : ""));
         KvReply huge = call(cluster, graderClient, leader, 10, command(Operation.PUT, "x", "v".repeat(800 << 10)));
         cluster.expect(
                 huge.getError() == ErrorCode.TOO_LARGE,
