@@ -237,7 +237,7 @@ final class RaftNode implements Raft {
      * this server is still the leader of the request's term.
      */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
-        throw new TodoException("1A", "send an AppendEntries and handle a reply in the same term");
+        throw new TodoException("1A", "send an AppendEntries and handle its reply");
     }
 
     /** Leaders 2: append the command to the local log (§5.3), and replicate it. */
@@ -284,8 +284,9 @@ final class RaftNode implements Raft {
     }
 
     /**
-     * Records that {@code peer} has replied to an AppendEntries of the current term. {@code round} was the latest read
-     * round when the request was sent.
+     * Records that {@code peer} has replied to an AppendEntries of the current term.
+     *
+     * @param round the number of the ReadIndex round that was current when the request was sent
      */
     void confirmLeadership(Leader leader, Address peer, long round) {
         // TODO 2D

@@ -54,7 +54,7 @@ public record LiveSchedule(
      * In a run shorter than this, all faults and the gaps between them are shortened, so that there is time for one
      * fault of each {@link Kind}.
      */
-    private static final double FULL_LENGTH_SECONDS = 25;
+    private static final double MIN_SECONDS_WITHOUT_SCALING = 25;
 
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C495645;
@@ -98,7 +98,7 @@ public record LiveSchedule(
      */
     public static LiveSchedule generate(long seed, int seconds, int groups) {
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
-        double scale = Math.min(1, seconds / FULL_LENGTH_SECONDS);
+        double scale = Math.min(1, seconds / MIN_SECONDS_WITHOUT_SCALING);
         List<Kind> firstRound = shuffled(List.of(Kind.values()), random);
         List<Episode> episodes = new ArrayList<>();
         long millis = 0;

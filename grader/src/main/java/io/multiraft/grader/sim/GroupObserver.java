@@ -62,9 +62,9 @@ public final class GroupObserver implements Observer {
     }
 
     @Override
-    public void onEffectsReleased(SimNode node) {
+    public void afterDurabilityBarrier(SimNode node) {
         if (isInGroup(node)) {
-            observer.onEffectsReleased(node);
+            observer.afterDurabilityBarrier(node);
         }
     }
 }

@@ -25,5 +25,5 @@ public interface Observer {
     default void onEffect(SimNode node, NodeEffect effect) {}
 
     /** All effects of the events that a node has handled are released. {@link SimNode#durableImage()} is up to date. */
-    default void onEffectsReleased(SimNode node) {}
+    default void afterDurabilityBarrier(SimNode node) {}
 }

@@ -448,7 +448,7 @@ public final class Simulation {
         deferredFaults = outerFaults;
         if (isAlive(node, incarnation)) {
             for (Observer observer : observers) {
-                observer.onEffectsReleased(node);
+                observer.afterDurabilityBarrier(node);
             }
         }
     }

@@ -254,7 +254,7 @@ final class RaftJudge implements Observer {
     // ==== After each event ===========================================================================================
 
     @Override
-    public void onEffectsReleased(SimNode released) {
+    public void afterDurabilityBarrier(SimNode released) {
         if (!isRestarting) {
             observe();
         }

@@ -27,11 +27,11 @@ import java.util.Set;
  * RaftJudge} what is committed, so the {@code RaftJudge} must observe each event before this judge does.
  */
 final class ReadJudge implements Observer {
-    /** One millisecond. All times are in microseconds. */
-    private static final long MILLI = 1_000;
+
+    private static final long MICROS_PER_MILLI = 1_000;
 
     /** A server that is not the leader must reject a read within this time. */
-    private static final long MAX_REJECTION_DELAY_MICROS = 20 * MILLI;
+    private static final long MAX_REJECTION_DELAY_MICROS = 20 * MICROS_PER_MILLI;
 
     /** A read, with its result if there is one. */
     static final class Read {
@@ -137,7 +137,7 @@ final class ReadJudge implements Observer {
 
     /** Called after the durability barrier: the server's writes are on disk, and its messages have been sent. */
     @Override
-    public void onEffectsReleased(SimNode server) {
+    public void afterDurabilityBarrier(SimNode server) {
         judgePendingReads();
     }
 
@@ -227,7 +227,7 @@ final class ReadJudge implements Observer {
                         + read.number);
     }
 
-    /** The failure message for the first read that is still pending although n1 is the leader and its peers reply. */
+    /** The failure message for the oldest pending read. Call this only if n1 is the leader and its peers reply. */
     String describePending() {
         return "n1 must return a read index for read " + pending.get(0).number
                 + ", because it is the leader and all other servers reply to all requests";

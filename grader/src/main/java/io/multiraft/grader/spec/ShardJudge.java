@@ -190,7 +190,7 @@ final class ShardJudge implements Observer {
     }
 
     @Override
-    public void onEffectsReleased(SimNode node) {
+    public void afterDurabilityBarrier(SimNode node) {
         group.server(node.address()).ifPresent(this::observe);
     }
 

@@ -29,7 +29,7 @@ class RulesTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+\\.|text:) [^|]+ \\| ([^|]+) \\| ([^|]+) \\|");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
-    /** In a handout, the rules of a step follow the first paragraph that says what to write. */
+    /** In a handout, the rules of a step come after its first "Write this" paragraph. */
     private static final String BEFORE_RULES = "\n**Write this.**";
 
     private static final Pattern RULE = Pattern.compile("^(\\d+)\\. ", Pattern.MULTILINE);

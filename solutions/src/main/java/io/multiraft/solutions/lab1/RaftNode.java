@@ -475,7 +475,7 @@ final class RaftNode implements Raft {
      * this server is still the leader of the request's term.
      */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
-        // region 1A | throw new TodoException("1A", "send an AppendEntries and handle a reply in the same term");
+        // region 1A | throw new TodoException("1A", "send an AppendEntries and handle its reply");
         long round = role instanceof Leader leader ? leader.pendingReads().round() : 0;
         context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, BEFORE_FSYNC, reply -> {
             observeTerm(reply.getTerm());
@@ -617,8 +617,9 @@ final class RaftNode implements Raft {
     }
 
     /**
-     * Records that {@code peer} has replied to an AppendEntries of the current term. {@code round} was the latest read
-     * round when the request was sent.
+     * Records that {@code peer} has replied to an AppendEntries of the current term.
+     *
+     * @param round the number of the ReadIndex round that was current when the request was sent
      */
     void confirmLeadership(Leader leader, Address peer, long round) {
         // region 2D |

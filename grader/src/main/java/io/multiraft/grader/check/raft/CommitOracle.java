@@ -254,8 +254,8 @@ final class CommitOracle extends RaftOracle {
     }
 
     /**
-     * After a restart, checks the entries that the server had applied just before the crash: {@link #onEffectsReleased} was
-     * not called for them.
+     * After a restart, checks the entries that the server had applied just before the crash:
+     * {@link #afterDurabilityBarrier} was not called for them.
      */
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
@@ -270,7 +270,7 @@ final class CommitOracle extends RaftOracle {
     }
 
     @Override
-    void onEffectsReleased(SimNode node) {
+    void afterDurabilityBarrier(SimNode node) {
         List<Long> applied = appliedInEvent.remove(node.address());
         if (applied == null) {
             return;

@@ -139,9 +139,9 @@ public final class RaftMonitor implements Observer {
     }
 
     @Override
-    public void onEffectsReleased(SimNode node) {
+    public void afterDurabilityBarrier(SimNode node) {
         for (RaftOracle oracle : releaseListeners) {
-            oracle.onEffectsReleased(node);
+            oracle.afterDurabilityBarrier(node);
         }
     }
 

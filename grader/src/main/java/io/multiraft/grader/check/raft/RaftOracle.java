@@ -21,7 +21,7 @@ abstract class RaftOracle {
 
     void onCrash(SimNode node) {}
 
-    void onEffectsReleased(SimNode node) {}
+    void afterDurabilityBarrier(SimNode node) {}
 
     void onApplied(SimNode node, long index, ByteString command) {}
 

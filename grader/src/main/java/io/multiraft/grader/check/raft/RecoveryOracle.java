@@ -57,7 +57,7 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     @Override
-    void onEffectsReleased(SimNode node) {
+    void afterDurabilityBarrier(SimNode node) {
         if (!enabled) {
             return;
         }

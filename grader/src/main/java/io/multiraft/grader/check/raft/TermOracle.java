@@ -117,7 +117,7 @@ final class TermOracle extends RaftOracle {
     }
 
     @Override
-    void onEffectsReleased(SimNode node) {
+    void afterDurabilityBarrier(SimNode node) {
         Long term = highestTermBeforeFsync.remove(node.address());
         if (term != null) {
             highestTerm.merge(node.address(), term, Math::max);

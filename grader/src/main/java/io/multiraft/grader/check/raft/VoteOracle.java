@@ -39,7 +39,7 @@ final class VoteOracle extends RaftOracle {
     }
 
     @Override
-    void onEffectsReleased(SimNode node) {
+    void afterDurabilityBarrier(SimNode node) {
         List<Message> requests = sentBeforeFsync.remove(node.address());
         if (requests != null) {
             requests.forEach(message -> recordVote(

@@ -34,8 +34,8 @@ class BruteForceComparisonTest {
         ARBITRARY_OUTPUT,
         UNKNOWN_OUTPUT,
         REFUSED,
-        PENDING_WITH_EFFECT,
-        PENDING_WITHOUT_EFFECT
+        NO_RETURN_WITH_EFFECT,
+        NO_RETURN_WITHOUT_EFFECT
     }
 
     /** An event of a random history: the client calls an operation, or its current operation ends. */
@@ -62,8 +62,8 @@ class BruteForceComparisonTest {
                                 Tuple.of(4, Arbitraries.just(Outcome.ARBITRARY_OUTPUT)),
                                 Tuple.of(1, Arbitraries.just(Outcome.UNKNOWN_OUTPUT)),
                                 Tuple.of(1, Arbitraries.just(Outcome.REFUSED)),
-                                Tuple.of(3, Arbitraries.just(Outcome.PENDING_WITH_EFFECT)),
-                                Tuple.of(2, Arbitraries.just(Outcome.PENDING_WITHOUT_EFFECT))))
+                                Tuple.of(3, Arbitraries.just(Outcome.NO_RETURN_WITH_EFFECT)),
+                                Tuple.of(2, Arbitraries.just(Outcome.NO_RETURN_WITHOUT_EFFECT))))
                 .as(ClientEvent::new)
                 .list()
                 .ofMinSize(8)
@@ -107,7 +107,7 @@ class BruteForceComparisonTest {
             Input input = history.operations().get(operation).input();
             int key = input.key().equals("k0") ? 0 : 1;
             Optional<Rope> state = states.get(key);
-            if (event.outcome() != Outcome.REFUSED && event.outcome() != Outcome.PENDING_WITHOUT_EFFECT) {
+            if (event.outcome() != Outcome.REFUSED && event.outcome() != Outcome.NO_RETURN_WITHOUT_EFFECT) {
                 states.set(key, model.step(state, input, Optional.empty()).orElseThrow());
             }
             switch (event.outcome()) {
@@ -116,7 +116,7 @@ class BruteForceComparisonTest {
                     history.recordReturn(operation, Optional.of(arbitraryOutput(input.kind(), event.value())), 1);
                 case UNKNOWN_OUTPUT -> history.recordReturn(operation, Optional.empty(), 1);
                 case REFUSED -> history.recordReturn(operation, Optional.of(new KvModel.Refused("too large")), 1);
-                case PENDING_WITH_EFFECT, PENDING_WITHOUT_EFFECT -> clientNumbers[event.client()] += 4;
+                case NO_RETURN_WITH_EFFECT, NO_RETURN_WITHOUT_EFFECT -> clientNumbers[event.client()] += 4;
             }
         }
 
