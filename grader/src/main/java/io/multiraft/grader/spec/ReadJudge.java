@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares the read indices of the server under test, {@code n1}, with rules 1 to 4 of step 2D. It asks {@link
- * RaftJudge} what is committed, so the {@code RaftJudge} must observe each event before this judge does.
+ * Checks that the results of {@code readIndex} on the server under test, {@code n1}, follow rules 1 to 4 of step 2D. It
+ * asks {@link RaftJudge} what is committed, so the {@code RaftJudge} must observe each event before this judge does.
  */
 final class ReadJudge implements Observer {
 
@@ -227,7 +227,10 @@ final class ReadJudge implements Observer {
                         + read.number);
     }
 
-    /** The failure message for the oldest pending read. Call this only if n1 is the leader and its peers reply. */
+    /**
+     * The failure message for the oldest pending read. Call this only if n1 is the leader and all peers have been
+     * answering its requests.
+     */
     String describePending() {
         return "n1 must return a read index for read " + pending.get(0).number
                 + ", because it is the leader and all other servers reply to all requests";

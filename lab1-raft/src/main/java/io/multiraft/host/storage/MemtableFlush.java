@@ -40,8 +40,8 @@ final class MemtableFlush {
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // During recovery, LevelDB may silently drop its last batch if it is damaged. So write the checkpoint a second
-        // time, in an extra batch: losing this batch does no harm.
+        // During recovery, LevelDB may silently drop a damaged last batch. So end with a batch that is safe to lose:
+// the second iteration only repeats the checkpoint.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>After {@code :info} the operation stays pending, and its process calls nothing else. {@code :fail} means that the
- * operation was refused and had no effect; in the format {@code kv}, {@code :value} is the reason. In the format {@code etcd-register-cas}, a read that ends with {@code :fail} has an unknown result.
+ * operation was refused and had no effect. In a {@code kv} file, the {@code :value} of such a line says why. In the format {@code etcd-register-cas}, a read that ends with {@code :fail} has an unknown result.
  *
  * <p>{@code kv-partitioned} is the format of Porcupine, a checker that partitions such a history by key. In this
  * format, every key initially has the value {@code ""}. In the format {@code kv} no key exists initially, and {@code
