@@ -375,9 +375,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         .filter(bucket ->
                                 bucket.getStatus() == BucketStatus.PULLING && isMissingAtPreviousOwner(bucket))
                         .map(bucket -> "Group " + status.getGid() + " waits for bucket " + bucket.getBucket()
-                                + ". It expects the copy that group " + bucket.getFromGid()
-                                + " would have frozen with version " + bucket.getFromVersion()
-                                + ", but no server of that group has such a copy. "))
+                                + ". It expects a frozen copy of version " + bucket.getFromVersion()
+                                + " from group " + bucket.getFromGid()
+                                + ", but no server of that group has such a copy."
+                                + " The copy was never made, or it was deleted or lost. "))
                 .findFirst();
         return missingCopy.isPresent()
                 ? new Violation(

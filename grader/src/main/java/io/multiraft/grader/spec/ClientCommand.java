@@ -72,6 +72,7 @@ final class ClientCommand {
     private final long submittedMicros;
     private final List<Attempt> attempts = new ArrayList<>();
     private Optional<KvResult> result = Optional.empty();
+    private long completedMicros;
 
     ClientCommand(String name, KvCommand command, int followUps, long submittedMicros) {
         this.name = name;
@@ -114,11 +115,17 @@ final class ClientCommand {
      *
      * @throws IllegalStateException if there is one already
      */
-    void complete(KvResult newResult) {
+    void complete(KvResult newResult, long nowMicros) {
         if (result.isPresent()) {
             throw new IllegalStateException("a command can have only one result. " + name + " had the result "
                     + result.get() + ", and now " + newResult);
         }
         result = Optional.of(newResult);
+        completedMicros = nowMicros;
+    }
+
+    /** The time from the submission of the command to its result. */
+    long latencyMicros() {
+        return completedMicros - submittedMicros;
     }
 }

@@ -410,19 +410,20 @@ final class ClientJudge implements Observer {
     }
 
     /** 2B 18 and 19: compares a result with the replies that the client had received. */
-    void judgeResult(ClientCommand command, long completedMicros) {
+    void judgeResult(ClientCommand command, long nowMicros) {
         KvResult result = command.result().orElseThrow();
         if (result instanceof KvResult.GaveUp gaveUp) {
             boolean isRetryUseless = command.attempts().stream()
                     .anyMatch(attempt -> attempt.reply()
                             .filter(reply -> reactionTo(attempt, reply) == Reaction.GIVE_UP)
                             .isPresent());
-            long waited = completedMicros - command.submittedMicros();
+            long waited = nowMicros - command.submittedMicros();
             Violation.unless(
                     isRetryUseless || waited >= deadline - DEADLINE_TOLERANCE,
                     Property.LIVENESS,
-                    () -> "c1 gives up " + command.name() + " after " + waited / MILLI + " ms (" + gaveUp.reason()
-                            + "), but the deadline is " + deadline / MILLI + " ms");
+                    () -> "c1 gives up " + command.name() + " after " + command.latencyMicros() / MILLI
+                            + " ms, but the deadline is " + deadline / MILLI + " ms. The reason that c1 gives is \""
+                            + gaveUp.reason() + "\"");
             Violation.unless(
                     !gaveUp.reason().isBlank(),
                     Property.LIVENESS,

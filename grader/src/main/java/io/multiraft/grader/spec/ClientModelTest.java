@@ -187,7 +187,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
             ClientCommand command = newCommand(followUps, context.nowMicros());
             judge.submitted(command);
             client.execute(command.command(), result -> {
-                command.complete(result);
+                command.complete(result, context.nowMicros());
                 record("c1 reports the result of " + command.name() + ": " + ResultText.of(result) + ".");
                 judge.completed(command, result);
                 completed.add(command);

@@ -341,8 +341,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     private void send(GroupMember member, ServiceRequest request) {
         record(member.address() + " receives " + request.text() + ".");
         act(member, () -> {
+            judge.watch(request); // first, so that its outcome is reported before those of its follow-ups
             nodes.get(member).send(request);
-            judge.watch(request);
         });
         Violation.unless(
                 !profile.hasReads()

@@ -686,7 +686,7 @@ final class ShardJudge implements Observer {
                 states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
                 Property.HANDOVER,
                 () -> server.address() + " asks the previous owner to delete bucket " + handover.bucket()
-                        + ", which it lost with version " + handover.version()
+                        + ", which that group lost with version " + handover.version()
                         + ", but group 1 has not installed the last chunk yet");
     }
 }

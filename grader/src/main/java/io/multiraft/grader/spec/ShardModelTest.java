@@ -894,7 +894,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     /** The first write to a bucket shows its whole content to the judge. */
     private void useAllBuckets() {
-        record("A client reads and writes a key in each bucket that group 1 serves.");
+        if (!judge.state().servedBuckets().isEmpty()) {
+            record("A client reads and writes a key in each bucket that group 1 serves.");
+        }
         for (int bucket : judge.state().servedBuckets().keySet()) {
             String key = keys.get(bucket).get(0);
             for (Operation operation : List.of(Operation.GET, Operation.APPEND)) {

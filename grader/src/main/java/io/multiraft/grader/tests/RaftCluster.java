@@ -158,7 +158,7 @@ public final class RaftCluster extends ServerGroup {
         throw new Violation(
                 Property.LIVENESS,
                 "The test has proposed a command repeatedly for " + TIMEOUT_MICROS / 1_000_000
-                        + " s, but it was not applied by " + Quantity.of(serverCount, "server") + ". " + describeState()
+                        + " s, but fewer than " + Quantity.of(serverCount, "server") + " applied it. " + describeState()
                         + " " + simulation.describeActivity(members));
     }
 

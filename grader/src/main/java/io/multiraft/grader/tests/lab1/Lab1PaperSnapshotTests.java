@@ -174,7 +174,8 @@ final class Lab1PaperSnapshotTests {
         }
         throw new Violation(
                 Property.LIVENESS,
-                "n1 sent no " + description + " to n3, whose log is empty, for 2 s. " + SEND_SNAPSHOT);
+                "n3, whose log is empty, needs a " + description + ", but n1 sent none in the last 2 s."
+                        + " A chunk that gets no reply must be sent again. " + SEND_SNAPSHOT);
     }
 
     /** n3 replies to a chunk, and asks for the chunk at {@code nextOffset}. */

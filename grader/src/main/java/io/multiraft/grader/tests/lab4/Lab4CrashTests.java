@@ -239,7 +239,9 @@ final class Lab4CrashTests {
             for (int bucket = 0; bucket < 4; bucket++) {
                 cluster.move(bucket, 2 - round % 2);
             }
-            cluster.awaitSettled("the only fault is a crash of one leader when " + ShardTriggerEvents.describe(event));
+            cluster.awaitSettled(
+                    "the only faults are crashes of single servers for 0.5 s each. The last crash was scheduled for when "
+                            + ShardTriggerEvents.describe(event));
             cluster.await(Duration.ofSeconds(11), concurrentAppend::isDone);
             cluster.appendToAllBuckets(client);
         }

@@ -225,7 +225,8 @@ final class Lab4GarbageTests {
                 cluster.move(bucket, 2 - round % 2);
             }
             cluster.awaitSettled(
-                    "the only fault is a crash of one group for 0.6 s when " + ShardTriggerEvents.describe(event));
+                    "the only faults are crashes of whole groups for 0.6 s each. The last crash was scheduled for when "
+                            + ShardTriggerEvents.describe(event));
             cluster.appendToAllBuckets(client);
         }
         cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
@@ -263,8 +264,8 @@ final class Lab4RoutingTests {
                 StoreClient.isExecuted(waiting),
                 Property.LIVENESS,
                 () -> "A command that is waiting for an owner of its bucket must be executed soon after a group has"
-                        + " joined, but the client got "
-                        + waiting);
+                        + " joined, but the client "
+                        + (waiting.isDone() ? waiting : "got no result"));
     }
 
     @Graded(step = "4A", points = 2, title = "a client retries with backoff", runs = 2)
@@ -296,7 +297,7 @@ final class Lab4RoutingTests {
                 () -> "In 2 s, a client with a backoff of 30 ms must send between 2 and " + MAX_RETRIES_IN_2_S
                         + " requests to the group of bucket " + bucket + ", " + groupDescription
                         + ", and at most 90 queries to the config servers, but it sent "
-                        + sent + " requests and " + asked + " queries");
+                        + Quantity.of(sent, "request") + " and " + Quantity.of(asked, "query"));
     }
 
     private static Predicate<Message> requestsOf(StoreClient client, String method) {
