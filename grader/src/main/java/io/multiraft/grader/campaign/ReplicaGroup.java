@@ -55,7 +55,7 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
     String describe() {
         StringBuilder description = new StringBuilder(monitor.describeLeader());
         description
-                .append(" The highest committed index is ")
+                .append(" The highest index known to be committed is ")
                 .append(monitor.committedIndex())
                 .append(". Applied indices:");
         servers.forEach(

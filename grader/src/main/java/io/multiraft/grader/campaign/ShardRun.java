@@ -117,7 +117,7 @@ public final class ShardRun extends StoreRun {
     void awaitRecovery() {
         awaitWhileProgressing("the config servers have not completed a command", changes::isIdle);
         changes.assignAllBuckets();
-        awaitWhileProgressing("some groups do not serve all buckets that they own", () -> {
+        awaitWhileProgressing("not every group reports the latest version with all its buckets SERVING", () -> {
             system.queryStatus();
             return system.isMigrationComplete();
         });

@@ -413,8 +413,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
             description.append(group.leader()
                     .filter(leader -> !isLeaderDeposed)
                     .map(leader -> "leader " + leader)
-                    .orElse("no leader"));
-            description.append(", ").append(status(gid).map(this::describe).orElse("no server replies"));
+                    .orElse("no known leader"));
+            description.append(", ").append(status(gid).map(this::describe).orElse("no server replies to Status"));
             description.append('.');
         });
         return description.toString();

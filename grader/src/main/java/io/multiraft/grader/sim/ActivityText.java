@@ -49,7 +49,7 @@ final class ActivityText {
                 .min(Comparator.comparingLong((Map.Entry<String, SimNode.TimerState> timer) -> timer.getValue().due)
                         .thenComparing(Map.Entry::getKey))
                 .map(timer -> "its next timer is \"" + timer.getKey() + "\" at " + seconds(timer.getValue().due))
-                .orElse("it has set no timer, so it only reacts to messages");
+                .orElse("no timer is pending, so it only reacts to messages");
     }
 
     private static String describeUnansweredRequest(SimNode node, long now) {

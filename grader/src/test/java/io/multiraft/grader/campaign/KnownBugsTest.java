@@ -105,7 +105,7 @@ class KnownBugsTest {
         Violation violation = firstViolation(RaftProfile.ELECTION, bug).orElseThrow();
         assertThat(violation.property()).isEqualTo(Property.PROTOCOL);
         assertThat(violation)
-                .hasMessageMatching("n\\d starts an election in term (\\d+), but it has already followed .*");
+                .hasMessageMatching("n\\d requests votes in term (\\d+), but it has already replied to .*");
     }
 
     private static void assertViolates(RaftProfile profile, RaftFactory bug, Set<Property> expected) {

@@ -50,7 +50,7 @@ class ActivityTest {
         assertThat(simulation.describeActivity(List.of(CALLER, SERVER, new Address("unknown"))))
                 .as("only the node that is stalled")
                 .isEqualTo(
-                        "server has not sent any requests since it started, and it has set no timer, so it only reacts"
+                        "server has not sent any requests since it started, and no timer is pending, so it only reacts"
                                 + " to messages. It has not replied to the RequestVote that caller sent at 0.000 s.");
         simulation.powerOff(simulation.node(SERVER), 0);
         assertThat(simulation.describeActivity(List.of(SERVER))).isEqualTo("server is down.");

@@ -95,8 +95,7 @@ public final class ConfigHistoryChecker {
             Violation.unless(
                     version > operation.latestKnownAtCall || (version < 0 && version != ConfigCommands.LATEST),
                     Property.LINEARIZABILITY,
-                    () -> CommandRules.describe(operation.command) + " returned NO_SUCH_VERSION, but version "
-                            + operation.latestKnownAtCall + " existed before the query was sent.");
+                    () -> CommandRules.describe(operation.command) + " returned NO_SUCH_VERSION, but " + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
         } else if (result instanceof ConfigResult.Changed changed) {
             checkChanged(operation, changed.version());
         } else if (result instanceof ConfigResult.Refused refused) {
@@ -108,6 +107,10 @@ public final class ConfigHistoryChecker {
         }
     }
 
+    private static String describeKnown(long version) {
+        return version == 0 ? "version 0 existed" : "a client was told of version " + version;
+    }
+
     private void checkFound(Operation operation, Config config) {
         long requested = operation.command.getQuery().getVersion();
         Violation.unless(
@@ -117,8 +120,7 @@ public final class ConfigHistoryChecker {
         Violation.unless(
                 requested != ConfigCommands.LATEST || config.version() >= operation.latestKnownAtCall,
                 Property.LINEARIZABILITY,
-                () -> "A query for the latest version returned version " + config.version() + ", but version "
-                        + operation.latestKnownAtCall + " existed before the query was sent.");
+                () -> "A query for the latest version returned version " + config.version() + ", but " + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
         checkUnchanged("a reply to a client", config);
         latestKnownVersion = Math.max(latestKnownVersion, config.version());
     }
@@ -134,7 +136,7 @@ public final class ConfigHistoryChecker {
         Violation.unless(
                 known == null || known.equals(config),
                 Property.CONFIG_HISTORY,
-                () -> "Version " + config.version() + " has changed. In " + firstPlace + ", "
+                () -> "Version " + config.version() + " is not the same everywhere. In " + firstPlace + ", "
                         + difference(known, config) + ". Later, in " + place + ", " + difference(config, known) + ".");
     }
 
@@ -158,7 +160,7 @@ public final class ConfigHistoryChecker {
                 version > operation.latestKnownAtCall,
                 version <= 0 ? Property.CONFIG_HISTORY : Property.LINEARIZABILITY,
                 () -> "The reply to " + CommandRules.describe(operation.command) + " names the new version " + version
-                        + ", but version " + operation.latestKnownAtCall + " existed before the command was sent.");
+                        + ", but " + describeKnown(operation.latestKnownAtCall) + " before the command was sent.");
         Operation other = operationByVersion.putIfAbsent(version, operation);
         Violation.unless(
                 other == null,
@@ -198,7 +200,7 @@ public final class ConfigHistoryChecker {
                 after != null,
                 Property.CONFIG_HISTORY,
                 () -> "Version " + version + " is missing: the latest version is " + versions.lastKey()
-                        + ", but no server ever had version " + version + ".");
+                        + ", but no query has returned version " + version + ".");
         Violation.unless(
                 after.buckets().size() == before.buckets().size(),
                 Property.CONFIG_HISTORY,

@@ -56,7 +56,8 @@ public final class VersionOracle implements Observer {
             throw new Violation(
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
-                    node + " and " + first.node() + " have both applied the log up to index " + sample.index()
+                    node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
+ + " have both applied the log up to index " + sample.index()
                             + ", but their latest versions differ: " + ConfigHistoryChecker.describe(latest) + " and "
                             + ConfigHistoryChecker.describe(first.latest()) + ".");
         }
@@ -109,7 +110,8 @@ public final class VersionOracle implements Observer {
             throw new Violation(
                     Property.CONFIG_HISTORY,
                     Property.DETERMINISM,
-                    node + " returned " + reply.getError() + " to a query for " + queried + ", which exists.");
+                    node + " returned " + reply.getError()
+ + (reply.getError() == ErrorCode.OK ? " without a configuration" : "") + " to a query for " + queried + ", which exists.");
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new Violation(
                     Property.PROTOCOL,

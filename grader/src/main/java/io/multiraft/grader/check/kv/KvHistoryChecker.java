@@ -132,7 +132,7 @@ public final class KvHistoryChecker {
                         "The append of token " + token + " to key " + key + " was acknowledged, but at the end of the"
                                 + " run "
                                 + value.map(found -> "the value does not contain it. " + describe(found))
-                                        .orElse("the key does not exist."));
+                                        .orElse("a Get returns no value."));
             }
         }
     }

@@ -55,7 +55,8 @@ public final class StateOracle implements Observer {
             throw new Violation(
                     Property.DETERMINISM,
                     alsoViolated,
-                    node + " and " + first.node() + " have both applied the log up to index " + index
+                    node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
+ + " have both applied the log up to index " + index
                             + ", but the same reads return different results on them."
                             + (fromSnapshot ? " " + installers + " had installed a snapshot." : ""));
         }

@@ -116,7 +116,7 @@ final class CommitOracle extends RaftOracle {
         checkNewLeader(message.from(), request.getTerm());
         checkCommittedEntries(message, request);
         if (request.getLeaderCommit() > committedIndex()) {
-            checkAndRecordCommit(message.from(), request.getTerm(), request.getLeaderCommit(), "commits", null);
+            checkAndRecordCommit(message.from(), request.getTerm(), request.getLeaderCommit(), "announces the commit of", null);
         }
     }
 
@@ -139,7 +139,7 @@ final class CommitOracle extends RaftOracle {
             Violation.unless(
                     candidacy.getLastLogIndex() >= commit.index(),
                     Property.LEADER_COMPLETENESS,
-                    () -> leader + " was elected leader of term " + term + " with a log that ends at index "
+                    () -> leader + " was elected leader of term " + term + " with a RequestVote whose lastLogIndex is "
                             + candidacy.getLastLogIndex() + ". But " + commit.leader() + " had committed index "
                             + commit.index() + " in term " + commit.term() + ".");
         }
@@ -160,15 +160,14 @@ final class CommitOracle extends RaftOracle {
         Violation.unless(
                 commit.term() >= leaderTerm || commit.entryTerm() == 0 || commit.entryTerm() == entryTerm,
                 Property.LEADER_COMPLETENESS,
-                () -> message.from() + ", the leader of term " + leaderTerm + ", has " + entry(index, entryTerm)
-                        + " in its log. But " + commit.leader() + " had committed "
+                () -> message.from() + ", the leader of term " + leaderTerm + ", sends " + entry(index, entryTerm) + ". But " + commit.leader() + " had committed "
                         + entry(index, commit.entryTerm()) + " in term " + commit.term() + ".");
     }
 
     /**
      * Checks that a leader may commit {@code index}, and records that it has.
      *
-     * @param action what the leader does, for the message: {@code commits} or {@code applies}
+     * @param action what the leader does, for the message, for example {@code applies}
      * @param consequence another property that the same event violates; may be null
      */
     private void checkAndRecordCommit(Address leader, long term, long index, String action, Property consequence) {
@@ -187,8 +186,7 @@ final class CommitOracle extends RaftOracle {
                 Property.LEADER_COMPLETENESS,
                 consequence,
                 () -> leader + ", the leader of term " + term + ", " + action + " "
-                        + entry(index, entryTerm.getAsLong()) + " because " + holders
-                        + " have it. A leader may count replicas only for entries of its own term: an entry of an older"
+                        + entry(index, entryTerm.getAsLong()) + ", which " + holders + " have. A leader may count replicas only for entries of its own term: an entry of an older"
                         + " term can still be overwritten (Raft §5.4.2, Figure 8).");
         recordCommits(leader, term, index);
     }
@@ -298,7 +296,7 @@ final class CommitOracle extends RaftOracle {
                 Property.STATE_MACHINE_SAFETY,
                 () -> node + " applied index " + index + ", but it could not know that this entry is committed. "
                         + (follower.leaderCommit < index
-                                ? "The highest leaderCommit that it has received is " + follower.leaderCommit + "."
+                                ? "The highest leaderCommit in a request that it has accepted is " + follower.leaderCommit + "."
                                 : "Its log is known to match the log of the leader of term " + follower.leaderTerm
                                         + " only up to index " + follower.matchedIndex
                                         + ". Later entries may conflict."));

@@ -98,7 +98,7 @@ final class FollowerLogOracle extends RaftOracle {
         return claimedEntries.contains(new ClaimedEntry(server, index, term))
                 ? "But its earlier RequestVote named term " + term
                         + " for this index. Either that request was wrong, or it violates " + rule
-                : "But the term of its entry at this index is " + term + ". " + rule;
+                : "But the term that it last sent or confirmed for this index is " + term + ". " + rule;
     }
 
     /** Unless the entry was known, the server may have deleted a conflicting one and all that follow it. */

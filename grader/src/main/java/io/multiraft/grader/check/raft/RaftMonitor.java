@@ -79,13 +79,14 @@ public final class RaftMonitor implements Observer {
             // terms and leaders are known only from the messages between servers
             return "The group has only one server.";
         } else if (leaderTerm() == 0) {
-            return "No leader has been elected yet; the highest term is " + highestTerm() + ".";
+            return "No server has sent AppendEntries yet; the highest term in a request is " + highestTerm() + ".";
         } else if (highestTerm() > leaderTerm()) {
-            return "There is no leader: the last one led term " + leaderTerm() + ", and the highest term is "
+            return "No server has sent AppendEntries in a term after " + leaderTerm()
+ + ", but there was an election in term "
                     + highestTerm() + ".";
         }
-        return leader().map(leader -> leader + " is the leader of term " + leaderTerm() + ".")
-                .orElse("There is no leader: the leader of term " + leaderTerm() + " has crashed.");
+        return leader().map(leader -> leader + " was elected in term " + leaderTerm() + ", the latest election.")
+                .orElse("The latest leader, that of term " + leaderTerm() + ", has crashed.");
     }
 
     /** The highest term that had a leader. */

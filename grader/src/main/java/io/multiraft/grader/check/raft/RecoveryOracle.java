@@ -107,13 +107,17 @@ final class RecoveryOracle extends RaftOracle {
                 !reply.getVoteGranted(),
                 Property.DURABILITY,
                 () -> node + " voted for " + vote.candidate() + " in term " + vote.term()
-                        + ", but this vote is not stored or not loaded. After a restart it would vote for " + other
+                        + ", but after a restart it would vote for " + other
                         + " in the same term.");
         Violation.unless(
                 reply.getTerm() >= vote.term(),
                 Property.DURABILITY,
-                () -> node + " voted in term " + vote.term() + ", but after a restart it would be in term "
-                        + reply.getTerm() + ".");
+                () -> node + " voted in term " + vote.term() + ", but " + describeTermAfterRestart(reply));
+    }
+
+    private static String describeTermAfterRestart(RequestVoteReply reply) {
+        return "after a restart it would reply to RequestVote "
+                + (reply.getTerm() == 0 ? "with term 0 or not at all." : "with term " + reply.getTerm() + ".");
     }
 
     /** A member other than {@code candidate}, and other than the node itself if the group is large enough. */
@@ -139,7 +143,7 @@ final class RecoveryOracle extends RaftOracle {
                 Property.DURABILITY,
                 () -> node + " confirmed to " + log.leader() + " that it has the log up to "
                         + entry(log.index(), log.entryTerm())
-                        + ", but it does not store this entry durably, or does not load it. After a crash it could be missing.");
+                        + ", but after a restart it would not accept an AppendEntries that follows this entry.");
         if (log.term() > 1) {
             checkTerm(node, log.term());
         }
@@ -157,8 +161,7 @@ final class RecoveryOracle extends RaftOracle {
         Violation.unless(
                 reply.getTerm() >= term,
                 Property.DURABILITY,
-                () -> node + " replied to the leader of term " + term + ", but after a restart it would be in term "
-                        + reply.getTerm() + ".");
+                () -> node + " replied to the leader of term " + term + ", but " + describeTermAfterRestart(reply));
     }
 
     @SuppressWarnings("unchecked")
@@ -181,8 +184,9 @@ final class RecoveryOracle extends RaftOracle {
         } catch (IllegalStateException | IndexOutOfBoundsException | NullPointerException e) {
             throw new Violation(
                     Property.DURABILITY,
-                    node + " cannot recover from its storage. A copy that was booted from it throws " + e
-                            + ". A frequent cause: the code removes log entries in memory, but not in storage.");
+                    "A copy of " + node + " that was booted from its storage throws " + e
+ + " while it starts or handles its first request"
+ + ". A frequent cause: the code removes log entries in memory, but not in storage.");
         }
     }
 }

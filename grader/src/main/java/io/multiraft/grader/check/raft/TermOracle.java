@@ -84,7 +84,7 @@ final class TermOracle extends RaftOracle {
         Violation.unless(
                 followed == null || followed.term() != term,
                 Property.PROTOCOL,
-                () -> message.from() + " starts an election in term " + term + ", but it has already followed "
+                () -> message.from() + " requests votes in term " + term + ", but it has already replied to "
                         + followed.leader() + ", the leader of this term. Candidates 1: increment the current term.");
     }
 

@@ -265,7 +265,7 @@ public final class BucketOracle implements Observer {
                     + bucket.lastWrite.get().configVersion() + ".";
         }
         return sentVersion > 0
-                ? " The group had lost the bucket with version " + sentVersion + " and sent data to the new owner."
+                ? " The group had already sent a chunk of the bucket for version " + sentVersion + "."
                 : "";
     }
 

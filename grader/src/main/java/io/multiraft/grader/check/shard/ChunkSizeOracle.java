@@ -48,7 +48,7 @@ public final class ChunkSizeOracle implements Observer {
             throw new Violation(
                     Property.SIZE_BUDGET,
                     message.from() + " sent a chunk of bucket " + chunk.getBucket()
-                            + ", which its group lost with version "
+                            + " for version "
                             + chunk.getVersion() + ". The chunk has " + bytes + " bytes in " + records
                             + " records. A chunk with more than one record must have at most " + chunkBytes
                             + " bytes.");

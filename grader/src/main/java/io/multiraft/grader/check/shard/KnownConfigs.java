@@ -36,7 +36,9 @@ public final class KnownConfigs implements Observer {
             throw new Violation(
                     Property.CONFIG_HISTORY,
                     "The config servers have sent two different configurations with version " + config.version()
-                            + ". Owners of the buckets: " + known.buckets() + " and " + config.buckets() + ".");
+                            + (known.buckets().equals(config.buckets())
+ ? ". Groups: " + known.groups() + " and " + config.groups()
+ : ". Owners of the buckets: " + known.buckets() + " and " + config.buckets()) + ".");
         }
     }
 

@@ -60,7 +60,7 @@ public final class TransferLog implements Observer {
     public String explainDelay(BucketState bucket) {
         Messages messages = transfers.get(new Transfer(bucket.getBucket(), bucket.getFromVersion()));
         if (messages == null || messages.lastRequest == null) {
-            return "nobody has asked group " + bucket.getFromGid() + " for it, and that group has not pushed it either";
+            return "nobody has asked group " + bucket.getFromGid() + " for this version, and that group has not pushed it either";
         }
         Message request = messages.lastRequest;
         String lastRequestText =
