@@ -230,7 +230,7 @@ final class ClientJudge implements Observer {
                 Property.LIVENESS,
                 () -> "c1 sends " + command.name() + " to " + attempt.server()
                         + " again, although the reply of this server was " + uselessReply.orElseThrow()
-                        + " without another server's address. It must try the next server");
+                        + " and named no other server of its group. It must try the next server");
     }
 
     /**
@@ -289,8 +289,8 @@ final class ClientJudge implements Observer {
         Violation.unless(
                 !isWithoutReply || tried.size() == servers.size(),
                 Property.LIVENESS,
-                () -> "No server has replied to the last " + window + " attempts of " + command.name()
-                        + ", but c1 has tried only " + tried + " of the " + servers.size() + " servers");
+                () -> "The last " + window + " attempts of " + command.name()
+                        + " have had no reply, but c1 has tried only " + tried + " of the " + servers.size() + " servers in these attempts");
     }
 
     /** 4A: if a group does not reply, the client queries the configuration, because the group may have left. */
@@ -469,7 +469,7 @@ final class ClientJudge implements Observer {
                 age <= deadline + DEADLINE_TOLERANCE,
                 Property.LIVENESS,
                 () -> "c1 must give up " + command.name() + ", because its deadline is " + deadline / MILLI
-                        + " ms. But there is no result after " + age / MILLI + " ms");
+                        + " ms. But there is no result " + age / MILLI + " ms after c1 could begin with this command");
         long idle = now - lastActivity;
         Optional<Attempt> last = command.lastAttempt();
         if (last.isEmpty()) {

@@ -109,7 +109,7 @@ public final class LostBucketScenario {
         return findClientCommand(group.log())
                 .orElseThrow(() -> new Violation(
                         Property.LIVENESS,
-                        "The leader of a group that serves all buckets does not submit PUT " + KEY
+                        "The leader of a group that owns all buckets does not submit PUT " + KEY
                                 + " to the replicated service"));
     }
 
@@ -150,8 +150,8 @@ public final class LostBucketScenario {
         Violation.unless(
                 adopted,
                 Property.LIVENESS,
-                () -> "A group does not adopt version " + latest + " of the configuration within "
-                        + CONFIG_TIMEOUT_MICROS / 1_000_000 + " s");
+                () -> "The Status of a group's leader does not show version " + latest + " of the configuration within "
+                        + CONFIG_TIMEOUT_MICROS / 1_000_000 + " s after the group's start");
         return group;
     }
 

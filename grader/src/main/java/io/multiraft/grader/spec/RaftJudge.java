@@ -287,7 +287,7 @@ final class RaftJudge implements Observer {
                     Property.PROTOCOL,
                     () -> "n1 starts an election in term " + status.term() + " only "
                             + (simulation.nowMicros() - earliestElection + electionTimeoutMin - SYNC_TIME) / MILLI
-                            + " ms after its election timer was reset. The minimum timeout is "
+                            + " ms after it had to reset its election timer. The minimum timeout is "
                             + electionTimeoutMin / MILLI + " ms");
             state = RaftSpecification.startElection(state, status.term(), "n1");
             termsAsCandidate.add(status.term());
@@ -402,7 +402,7 @@ final class RaftJudge implements Observer {
                 last.status().term() == last.term() && last.status().role() == last.role(),
                 Property.PROTOCOL,
                 () -> "n1 calls RoleListener.onRoleChange with term " + last.term() + " and role " + last.role()
-                        + " before the change: Raft.status still returns term "
+                        + ", but during this call Raft.status returns term "
                         + last.status().term() + " and role " + last.status().role());
     }
 
@@ -467,8 +467,8 @@ final class RaftJudge implements Observer {
         Violation.unless(
                 termsWithNoOp.add(state.term()),
                 Property.SIZE_BUDGET,
-                () -> "n1, the leader of term " + state.term() + ", appends a second entry to its log that nobody has"
-                        + " proposed. One no-op is permitted in each term");
+                () -> "n1, the leader of term " + state.term() + ", reports a log index that is 1 too high for the"
+                        + " proposed commands and one no-op. Only one no-op is permitted in each term");
         appendToLeadersLog(ByteString.EMPTY);
     }
 
@@ -487,7 +487,7 @@ final class RaftJudge implements Observer {
         Violation.unless(
                 status.lastIndex() == state.log().lastIndex(),
                 isRestarting ? Property.DURABILITY : Property.LOG_MATCHING,
-                () -> "n1's log must end at index " + state.log().lastIndex() + ", but ends at index "
+                () -> "n1's log must end at index " + state.log().lastIndex() + ", but Raft.status says that it ends at index "
                         + status.lastIndex());
         long removable = Math.max(server.get().mayBeCompactedUpTo(), installedIndex);
         Violation.unless(
@@ -577,7 +577,7 @@ final class RaftJudge implements Observer {
                 applied >= dueIndex || simulation.nowMicros() - dueSince <= applyDelay,
                 Property.PROTOCOL,
                 () -> "n1 must apply the committed entries up to index " + dueIndex + " within " + applyDelay / MILLI
-                        + " ms, but has applied only those up to index " + applied);
+                        + " ms after it could commit them, but has applied only those up to index " + applied);
     }
 
     // ---- timers -----------------------------------------------------------------------------------------------------
@@ -595,7 +595,7 @@ final class RaftJudge implements Observer {
             Violation.unless(
                     now <= latestElection,
                     Property.LIVENESS,
-                    () -> "n1 must start an election, because its election timer was reset "
+                    () -> "n1 must start an election, because the last event that may reset its election timer was "
                             + (now - latestElection + electionTimeoutMax + TOLERANCE) / MILLI
                             + " ms ago, and the maximum timeout is " + electionTimeoutMax / MILLI + " ms");
             return;
@@ -950,9 +950,10 @@ final class RaftJudge implements Observer {
                             && request.getLastLogTerm() == state.log().lastTerm()
                             && request.getCandidate().equals("n1"),
                     Property.PROTOCOL,
-                    () -> "n1's log " + state.log().describeEnd() + ", but its RequestVote says "
-                            + request.getLastLogIndex() + "@" + request.getLastLogTerm() + " and candidate "
-                            + request.getCandidate());
+                    () -> request.getCandidate().equals("n1")
+                        ? "n1's log " + state.log().describeEnd() + ", but its RequestVote says "
+                        + request.getLastLogIndex() + "@" + request.getLastLogTerm()
+                        : "n1 must name itself as the candidate, but its RequestVote says \"" + request.getCandidate() + "\"");
         }
     }
 
@@ -979,7 +980,12 @@ final class RaftJudge implements Observer {
                 () -> "n1, the leader of term " + request.getTerm() + ", sends " + follower
                         + " an AppendEntries that differs from its own log: prev_log_index " + prev
                         + ", prev_log_term " + request.getPrevLogTerm() + ", "
-                        + Quantity.of(request.getEntriesCount(), "entry") + ". Its log " + log.describeEnd());
+                        + Quantity.of(request.getEntriesCount(), "entry") + ". "
+                        + (last > log.lastIndex()
+                        ? "Its log " + log.describeEnd()
+                        : log.matches(prev, request.getPrevLogTerm())
+                        ? "The request must contain the terms and commands of " + LogModel.describeEntries(prev + 1, last)
+                        : "prev_log_term must be " + log.term(prev)));
         checkPayload(
                 "AppendEntries",
                 request.getEntriesList().stream()
@@ -1051,8 +1057,11 @@ final class RaftJudge implements Observer {
                 Property.PROTOCOL,
                 () -> "n1 sends a chunk that differs from its state after entry " + index + ": offset "
                         + chunk.getOffset() + ", " + Quantity.of(chunk.getRecordsCount(), "record")
-                        + (chunk.getDone() ? ", done" : ", not done") + ". The state consists of "
-                        + Quantity.of(records.size(), "record"));
+                        + (chunk.getDone() ? ", done" : ", not done") + ". "
+                        + (end <= records.size() && chunk.getDone() == (end == records.size())
+                        ? "The state has other keys or values at these positions"
+                        : "The state consists of " + Quantity.of(records.size(), "record")
+                        + ", and a chunk must be done exactly if it ends with the last one"));
     }
 
     /** 1D 9: a leader sends a lost chunk again, and not those before it, unless the follower asks for them. */
@@ -1063,7 +1072,7 @@ final class RaftJudge implements Observer {
         last.ifPresent(sent -> Violation.unless(
                 chunk.getOffset() >= Math.min(sent.request().getOffset(), sent.nextOffset()),
                 Property.PROTOCOL,
-                () -> "n1 sends " + follower + " a chunk with offset " + chunk.getOffset() + " again, but " + follower
+                () -> "n1 sends " + follower + " a chunk with offset " + chunk.getOffset() + ", but " + follower
                         + " has already asked for the chunk with offset " + sent.nextOffset()
                         + ". If a chunk was lost, only this chunk must be sent again"));
         lastChunks.put(

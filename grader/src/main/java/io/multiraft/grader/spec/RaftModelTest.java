@@ -722,7 +722,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             waitFor(LONGEST_WAIT);
         }
         examineLog();
-        expectSnapshotsClosed("n1 is not the leader any more");
+        expectSnapshotsClosed("n1 is not the leader");
         if (profile.hasRestarts()) {
             restart(false);
             examineLog();
@@ -795,8 +795,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                     simulation.nowMicros() < end,
                     Property.LIVENESS,
                     () -> "n1 must commit and apply entry " + index
-                            + ", because a majority of the servers replies to all requests. But it has not done so after "
-                            + RECOVERY_TIMEOUT / 1_000 / MILLI + " s"
+                            + ", because a majority of the servers replies to all requests. But it has not applied it "
+                        + RECOVERY_TIMEOUT / 1_000 / MILLI + " s after the proposal"
                             + (isSendingSnapshotTo(slowest) ? ", while it sends a snapshot to " + slowest.name() : ""));
             replyToPendingRequests(followers.subList(0, majority() - 1), Set.of());
             replyToPendingRequests(followers.subList(majority() - 1, peers.size()), Set.of("InstallSnapshot"));
@@ -821,7 +821,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 !isLeader() || !readJudge.isPending(first),
                 Property.LIVENESS,
                 () -> "n1 must return a read index for the first of these reads, because all other servers reply to all"
-                        + " requests. But it has not done so after " + CONSTANT_READS * READ_INTERVAL / MILLI + " ms");
+                        + " requests. But it has not done so " + CONSTANT_READS * READ_INTERVAL / MILLI + " ms after this read arrived");
     }
 
     private boolean isLeader() {
@@ -856,8 +856,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         ServerState leader = judge.state();
         StringBuilder facts = new StringBuilder("n1 is the leader of term " + leader.term() + ", and its log "
                 + leader.log().describeEnd() + " (committed: " + leader.commitIndex()
-                + "). All other servers reply, but after " + RECOVERY_TIMEOUT / 1_000 / MILLI
-                + " s they are still not up to date:");
+                + "). All other servers have replied to its requests for " + RECOVERY_TIMEOUT / 1_000 / MILLI
+                + " s, but not all of them are up to date:");
         for (ScriptedServer peer : peers) {
             facts.append(' ')
                     .append(peer.name())
@@ -903,7 +903,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         if (!runUntil(CLEANUP_TIMEOUT, () -> server.openSnapshots() == 0)) {
             throw new Violation(
                     Property.SIZE_BUDGET,
-                    reason + ", but after " + CLEANUP_TIMEOUT / MILLI + " ms n1 still has "
+                    reason + ", but " + CLEANUP_TIMEOUT / MILLI + " ms later n1 still has "
                             + Quantity.of(server.openSnapshots(), "open snapshot"));
         }
     }

@@ -130,7 +130,7 @@ final class ServiceJudge {
         String member = request.member().address().text();
         if (!isDecided(request)) {
             return member + " must complete " + request.text() + " with TimedOut, because "
-                    + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms have passed and requestTimeout is "
+                    + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms have passed since it arrived, and requestTimeout is "
                     + requestTimeout() / MILLI + " ms";
         }
         String reason;
@@ -141,10 +141,10 @@ final class ServiceJudge {
         } else if (request.entry().isPresent()) {
             reason = "index " + request.index() + ", at which Raft had accepted its command, is applied";
         } else {
-            reason = "it has applied the read index";
+            reason = "no call of Raft.readIndex is pending, and no read index remains to be applied";
         }
-        return member + " must complete " + request.text() + ", because " + reason + ". But after "
-                + REPLY_DELAY / MILLI + " ms there is still no outcome";
+        return member + " must complete " + request.text() + ", because " + reason + ". But "
+                        + REPLY_DELAY / MILLI + " ms later there is still no outcome";
     }
 
     private void judge(ServiceRequest request, Outcome outcome) {
@@ -201,7 +201,9 @@ final class ServiceJudge {
         }
         String facts = "The outcome of " + request.text() + " is " + describe(request, outcome) + ", but "
                 + (permitted.isEmpty()
-                        ? request.member().address() + " had not executed this command"
+                        ? (request.method() == Method.READ && request.entry().isEmpty()
+                        ? "the read must wait until index " + request.committedBefore() + " is applied"
+                        : "no applied entry contained this command")
                         : permitted.stream()
                                 .map(each -> describe(request, each))
                                 .distinct()
@@ -298,7 +300,7 @@ final class ServiceJudge {
                     property == Property.EXACTLY_ONCE ? Property.LINEARIZABILITY : Property.EXACTLY_ONCE,
                     () -> member.address() + " " + situation + ", and has applied " + entriesUpTo(member.appliedIndex())
                             + ". Then the key " + FieldText.of(get.getKey()) + " must have "
-                            + describeValue(correct) + ", but has " + describeValue(actual));
+                            + describeValue(correct) + ", but a Get finds " + describeValue(actual));
         }
         Violation.unless(
                 node.mistakes().isEmpty(),
@@ -345,7 +347,7 @@ final class ServiceJudge {
                 member.compactions() <= 2 + 4 * member.bytesSinceStart() / limit,
                 Property.RPC_BUDGET,
                 () -> member.address() + " has compacted its log " + member.compactions()
-                        + " times, but has applied only " + member.bytesSinceStart()
+                        + " times since its start, but has applied only " + member.bytesSinceStart()
                         + " bytes of entries. compactAfterBytes is " + limit);
     }
 }

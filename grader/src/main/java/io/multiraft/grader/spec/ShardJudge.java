@@ -166,7 +166,7 @@ final class ShardJudge implements Observer {
                 copy.records().equals(received.records()),
                 Property.HANDOVER,
                 () -> "Group 1 lost bucket " + handover.bucket() + " with version " + handover.version()
-                        + ". At that time, the bucket contained " + copy.records() + ", but the chunks contain "
+                        + ". At that time, the bucket had to contain " + copy.records() + ", but the chunks contain "
                         + received.records());
         Violation.unless(
                 copy.sessions().equals(received.sessions()),
@@ -229,7 +229,9 @@ final class ShardJudge implements Observer {
                     status.isEquivalentTo(expected),
                     Property.DETERMINISM,
                     () -> server.address() + " has applied the log up to index " + index + " and is at " + status
-                            + ". Another server, or the same one earlier, was at " + expected + " after this entry");
+                            + (index == 0
+                        ? ". A group must begin at " + expected
+                        : ". Another server, or the same one earlier, was at " + expected + " after this entry"));
             status.lastChanges()
                     .forEach((bucket, version) -> checkLastChange(server, status.version(), bucket, version));
         }
@@ -311,9 +313,11 @@ final class ShardJudge implements Observer {
                         + before.version()
                         + (before.awaitedHandovers().isEmpty()
                                 ? ""
-                                : " and was still waiting for buckets "
+                                : " and did not yet serve its new buckets "
                                         + before.awaitedHandovers().keySet())
-                        + ". It must adopt the versions one by one, and none while it is waiting for a bucket");
+                        + (version >= history.size()
+                        ? ". The latest configuration is version " + (history.size() - 1)
+                        : ". It must adopt the versions one by one, and none while it is waiting for a bucket"));
         GroupModel next = ShardSpecification.adopt(before, history);
         frozenCopies.putAll(next.copies());
         return next;
@@ -336,7 +340,7 @@ final class ShardJudge implements Observer {
                 () -> server.address() + " serves bucket " + bucket + ", but group 1 has received only "
                         + Quantity.of(
                                 arrivedChunks.getOrDefault(handover, Map.of()).size(), "chunk")
-                        + " of it, and not the last one");
+                        + " of it, and at least one is missing");
         return ShardSpecification.install(before, handover, sentBuckets.get(handover));
     }
 
@@ -406,8 +410,9 @@ final class ShardJudge implements Observer {
         Violation.unless(
                 !ShardSpecification.isDuplicate(data, command),
                 Property.EXACTLY_ONCE,
-                () -> server.address() + " executes " + command + " again, although the last command of this client in"
-                        + " bucket " + bucket + " was number " + data.lastSequence(command.clientId()));
+                () -> server.address() + " executes " + command + ", although the last command of this client in"
+                        + " bucket " + bucket + " was number " + data.lastSequence(command.clientId())
+                        + ". Only a command with a higher number may be executed");
         executedAt.putIfAbsent(command, entry.index());
         return ShardSpecification.execute(before, bucket, command);
     }
@@ -444,7 +449,7 @@ final class ShardJudge implements Observer {
                 Property.AVAILABILITY,
                 Property.LIVENESS,
                 () -> server.address() + " does not execute " + command + " when it applies entry " + entry.index()
-                        + ", although group 1 serves bucket " + bucket + " in version " + state.version());
+                        + ", although group 1 must serve bucket " + bucket + " in version " + state.version());
     }
 
     /** Before step 4C, a group may refuse all commands while it is waiting for a bucket. */
@@ -551,7 +556,7 @@ final class ShardJudge implements Observer {
                         Property.AVAILABILITY,
                         Property.LIVENESS,
                         () -> server.address() + " replies WRONG_GROUP to " + command
-                                + ", although group 1 serves bucket " + bucket + " in version "
+                                + ", although group 1 must serve bucket " + bucket + " in version "
                                 + states.get((int) now).version());
             }
             default -> {}
@@ -565,7 +570,8 @@ final class ShardJudge implements Observer {
                 Property.LINEARIZABILITY,
                 Property.EXACTLY_ONCE,
                 () -> server.address() + " replies " + reply.getError() + " to " + command
-                        + ", but no group has executed this command");
+                        + ", but no group's store has executed it from a log entry with this client id and sequence"
+                        + " number and returned a recorded result");
         acknowledgedIndex = Math.max(acknowledgedIndex, index);
     }
 
@@ -594,7 +600,7 @@ final class ShardJudge implements Observer {
                 !permitted.isEmpty(),
                 Property.SINGLE_OWNER,
                 Property.LINEARIZABILITY,
-                () -> server.address() + " executes " + get + ", but group 1 does not serve bucket " + bucket
+                () -> server.address() + " replies " + reply.getError() + " to " + get + ", but group 1 does not serve bucket " + bucket
                         + " in version " + state().version());
         throw new Violation(
                 state().version() <= 1 ? Property.LINEARIZABILITY : Property.HANDOVER,
@@ -656,7 +662,7 @@ final class ShardJudge implements Observer {
                     value.equals(copy.records().get(key)),
                     Property.HANDOVER,
                     () -> facts + ". The chunk contains " + key + "=" + value
-                            + ", but when the group lost the bucket, it contained " + copy.records());
+                            + ", but when the group lost the bucket, the bucket had to contain " + copy.records());
         });
         chunk.getSessionsList().forEach(session -> {
             long client = Keys.toLong(session.getKey(), 0);

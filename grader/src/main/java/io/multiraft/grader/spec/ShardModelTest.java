@@ -805,9 +805,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             Violation.unless(
                     simulation.nowMicros() < start + MOVED_BUCKET_TIMEOUT,
                     Property.AVAILABILITY,
-                    () -> "Group " + neighbour.gid() + " replies to all requests. But after "
-                            + MOVED_BUCKET_TIMEOUT / SECOND + " s, group 1 has not received all buckets that group "
-                            + neighbour.gid() + " has for it. It waits for buckets "
+                    () -> "Group " + neighbour.gid() + " has replied to all requests for "
+                        + MOVED_BUCKET_TIMEOUT / SECOND + " s, but group 1 does not serve all buckets that group "
+                            + neighbour.gid() + " has for it. Group 1 does not yet serve buckets "
                             + judge.state().awaitedHandovers().keySet());
             replyToRequests(neighbour, 3);
             run(2 * MILLI);
@@ -859,11 +859,11 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private String describeStall() {
         GroupModel state = judge.state();
-        StringBuilder facts = new StringBuilder("All servers run and reply, but after " + SETTLE_TIMEOUT / SECOND
-                + " s the groups are not ready. The latest configuration is version " + (history.size() - 1)
+        StringBuilder facts = new StringBuilder("All servers have been running and the other groups replying for " + SETTLE_TIMEOUT / SECOND
+                + " s, but not all groups are ready. The latest configuration is version " + (history.size() - 1)
                 + ", group 1 is at version " + state.version() + ".");
         state.awaitedHandovers()
-                .forEach((bucket, handover) -> facts.append(" Group 1 waits for bucket ")
+                .forEach((bucket, handover) -> facts.append(" Group 1 does not yet serve bucket ")
                         .append(bucket)
                         .append(", which its previous owner lost with version ")
                         .append(handover.version())
@@ -969,8 +969,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             Violation.unless(
                     simulation.nowMicros() < end,
                     Property.SIZE_BUDGET,
-                    () -> "Group 1 has lost all buckets, and all groups have received theirs. But after "
-                            + DELETION_TIMEOUT / SECOND + " s, " + garbage.get());
+                    () -> "Group 1 has lost all buckets, and all groups have received theirs. But "
+                        + DELETION_TIMEOUT / SECOND + " s later, " + garbage.get());
             for (NeighbourGroup neighbour : neighbours) {
                 replyToRequests(neighbour, 1);
                 delete(neighbour, choose(group.servers(), round));
