@@ -95,7 +95,8 @@ public final class ClientUnderTest extends SystemUnderTest {
         if (received.isEmpty()) {
             throw new Violation(
                     Property.LIVENESS,
-                    "A client has a command to execute, but sent no request within " + timeout.toMillis() + " ms.");
+                    "A client has a command to execute, but sent no request in the last " + timeout.toMillis()
+                            + " ms.");
         }
         return received.get(0);
     }

@@ -101,8 +101,8 @@ public final class ConfigCluster extends ServerGroup {
                     !(result instanceof ConfigResult.GaveUp),
                     Property.LIVENESS,
                     "A client of the config servers must get a result within 10 s while "
-                            + reachable().size() + " of " + size() + " servers are reachable, but it got "
-                            + ResultText.of(result));
+                            + reachable().size() + " of " + size() + " servers are reachable, but it "
+                            + (pending.isDone() ? ResultText.of(result) : "got none"));
             return result;
         }
 

@@ -146,8 +146,8 @@ public final class KvCluster extends ServerGroup {
                 appliedIndexAtBoot.getOrDefault(address(node), 0L) > 0,
                 Property.EXACTLY_ONCE,
                 "n" + node
-                        + " must recover the index of the last applied entry after a crash, but it restarted at index"
-                        + " 0. So it executes all commands again, on top of the state that they have already produced");
+                        + " must recover the index of the last applied entry after a crash, but its"
+                        + " StateMachine.appliedIndex was 0 when it created its Raft after the restart");
     }
 
     /** Number of log compactions so far on all servers together. */

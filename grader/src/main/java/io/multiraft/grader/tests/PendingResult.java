@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.kv.KvResult;
 import java.util.Optional;
 
 /** The result of a command or another request of a test; empty until it arrives. */
@@ -27,6 +28,9 @@ public final class PendingResult<R> {
     /** The result in a few words, or "no result". */
     @Override
     public String toString() {
+        if (result instanceof KvResult.GaveUp gaveUp) {
+            return "GaveUp with the reason \"" + gaveUp.reason() + '"';
+        }
         return result == null ? "no result" : ResultText.of(result);
     }
 }

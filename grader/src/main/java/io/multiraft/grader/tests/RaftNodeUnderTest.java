@@ -203,7 +203,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 RaftServiceGrpc.getRequestVoteMethod(),
                 vote -> vote.getTerm() >= electionTerm,
                 ELECTION_TIMEOUT_MICROS,
-                "a RequestVote of term " + electionTerm + " or higher, although its election timeout has elapsed");
+                "a RequestVote of term " + electionTerm + " or higher, although this is longer than the maximum"
+                        + " election timeout");
         electionTerm = request.request().getTerm();
         return request;
     }
@@ -250,7 +251,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         throw new Violation(
                 Property.PROTOCOL,
                 "n1 received the votes of a majority of " + members.size()
-                        + " servers in 20 elections and never became leader.");
+                        + " servers in 20 elections, but never sent an AppendEntries as leader within 100 ms after"
+                        + " the votes.");
     }
 
     /** Whether the node has become the leader of {@code term} or a higher one, or does so within {@code timeout}. */

@@ -91,7 +91,8 @@ public class ServerGroup extends SystemUnderTest {
         }
         throw new Violation(
                 Property.LIVENESS,
-                "No server became and remained leader within " + TIMEOUT_MICROS / 1_000_000 + " s, although "
+                "In the last " + TIMEOUT_MICROS / 1_000_000 + " s, no reachable server remained leader and kept"
+                        + " sending heartbeats, although "
                         + names(reachable()) + " of " + size() + " servers can reach each other. The highest term is "
                         + monitor.highestTerm() + ". " + simulation.describeActivity(members));
     }
@@ -136,7 +137,8 @@ public class ServerGroup extends SystemUnderTest {
                 leader().isPresent(),
                 Property.LIVENESS,
                 address(leader) + ", the leader of term " + term
-                        + ", must send heartbeats at regular intervals, but it has stopped sending them");
+                        + ", must send heartbeats at regular intervals, but it has sent none in the last "
+                        + STABLE_TIME.toMillis() + " ms");
         for (int node : reachable()) {
             long replyTerm = traffic.of(address(node)).lastReplyTerm;
             expect(
@@ -144,7 +146,8 @@ public class ServerGroup extends SystemUnderTest {
                     Property.LIVENESS,
                     address(node) + " must reply to AppendEntries of " + address(leader) + ", the leader of term "
                             + term
-                            + ", but the term of its last reply is " + replyTerm);
+                            + (replyTerm == 0 ? ", but it has sent no reply with this term"
+                            : ", but the term of its last reply is " + replyTerm));
         }
     }
 
@@ -216,8 +219,8 @@ public class ServerGroup extends SystemUnderTest {
         expect(
                 isCaughtUp(),
                 Property.LIVENESS,
-                "All running servers must apply all committed entries within " + TIMEOUT_MICROS / 1_000_000
-                        + " s, but some have not applied them. " + describeState());
+                "All running servers must apply all committed entries. The test has waited for "
+                        + TIMEOUT_MICROS / 1_000_000 + " s, but some have not applied them. " + describeState());
     }
 
     /** Sends the leader a command, so that it appends an entry. Does nothing in labs 1 and 4. */
@@ -415,7 +418,8 @@ public class ServerGroup extends SystemUnderTest {
     final String describeState() {
         StringBuilder state = new StringBuilder(
                 leader().map(leader -> address(leader) + " is the leader of term " + termLedBy(leader))
-                        .orElse("There is no leader"));
+                        .orElse("No reachable server is sending heartbeats in the newest term of the"
+                                + " reachable servers"));
         state.append(". Reachable servers: ").append(names(reachable()));
         state.append(". Commit index: ").append(monitor.committedIndex()).append(". Applied:");
         members.forEach(member -> state.append(' ').append(member).append('=').append(monitor.appliedIndex(member)));

@@ -29,6 +29,9 @@ final class Lab1PaperElectionTests {
     /** Additional time for network delay, and for servers that check their election timeout only at intervals. */
     private static final Duration TOLERANCE = HEARTBEAT;
 
+    private static final String NO_HEARTBEAT =
+            ", but sent no AppendEntries as leader in the next " + TOLERANCE.toMillis() + " ms";
+
     private static final String OLDER_TERM_VOTE_REQUEST =
             "RequestVote 1: reply false, with the current term, if the request's term is older (§5.1).";
     private static final String OLDER_TERM_LEADER =
@@ -111,7 +114,7 @@ final class Lab1PaperElectionTests {
                 winner.isLeaderWithin(TOLERANCE, winningTerm),
                 "Candidates 3: an AppendEntries of an older term must not end the candidacy.",
                 "n1 received the votes from n2 and n4 in term " + winningTerm
-                        + ", but did not become leader, after n3 had sent an AppendEntries of term "
+                        + NO_HEARTBEAT + ". Before the votes, n3 had sent an AppendEntries of term "
                         + (winningTerm - 1));
     }
 
@@ -131,8 +134,8 @@ final class Lab1PaperElectionTests {
                     request.request().getTerm() == term + 1
                             && request.request().getCandidate().equals("n1"),
                     "Candidates 1: increment the current term and request votes for yourself.",
-                    "After term " + term + ", n1 requested votes for "
-                            + request.request().getCandidate() + " in term "
+                    "After term " + term + ", n1 requested votes for \"" + request.request().getCandidate()
+                            + "\" in term "
                             + request.request().getTerm());
             term++;
             n1.receiveVoteReply(n1.awaitVoteRequest(3), false);
@@ -162,7 +165,7 @@ final class Lab1PaperElectionTests {
                 "All servers 2: a leader that sees a higher term must become a follower. As it no longer hears from a"
                         + " leader, it must then start an election.",
                 "n1, the leader of term " + term + ", received a reply of term " + (term + 10)
-                        + " from n2 and started no election in a higher term within "
+                        + " from n2, and sent n2 no RequestVote of a higher term in the next "
                         + TIMEOUT_MAX.plus(TOLERANCE).toMillis() + " ms");
     }
 
@@ -230,7 +233,7 @@ final class Lab1PaperElectionTests {
                 Property.LIVENESS,
                 "Followers 2: only messages of the current leader and granting a vote may reset the election"
                         + " timer.",
-                "n1 received " + description + ", and started no election for "
+                "n1 received " + description + ", and meanwhile sent n2 no RequestVote for "
                         + n1.now().minus(begin).toMillis() + " ms");
     }
 
@@ -257,7 +260,7 @@ final class Lab1PaperElectionTests {
         n1.expect(
                 n1.isLeaderWithin(TOLERANCE, term),
                 MAJORITY,
-                "n1 received the votes from n4 and n5 in term " + term + ", but did not become leader");
+                "n1 received the votes from n4 and n5 in term " + term + NO_HEARTBEAT);
     }
 
     /** All but one of the votes that n1 needs arrive, each of them twice. Then the last one arrives. */
@@ -284,7 +287,7 @@ final class Lab1PaperElectionTests {
                 n1.isLeaderWithin(TOLERANCE, term),
                 MAJORITY,
                 "n1 received " + Quantity.of(votesNeeded, "vote") + " besides its own in term " + term
-                        + ", but did not become leader of " + groupSize + " servers");
+                        + " in a group of " + groupSize + NO_HEARTBEAT);
     }
 
     // ---- leaders --------------------------------------------------------------------------------------------------
@@ -316,7 +319,7 @@ final class Lab1PaperElectionTests {
         n1.expect(
                 n1.isLeaderWithin(TOLERANCE, term),
                 MAJORITY,
-                "n1 received 2 votes besides its own in term " + term + ", but did not become leader of 4 servers");
+                "n1 received 2 votes besides its own in term " + term + " in a group of 4" + NO_HEARTBEAT);
         n1.receiveVoteReplyOfTerm(term + 10, requestToN2, false);
         expectNoHeartbeats(n1, "a late reply from n2 to its vote request, with term " + (term + 10));
     }
@@ -352,7 +355,8 @@ final class Lab1PaperElectionTests {
         n1.expect(
                 n1.pollAppendEntries(2, any -> true).isEmpty(),
                 "All servers 2: a leader that sees a higher term must become a follower (§5.1).",
-                "n1 received " + event + ", and went on sending heartbeats as leader of term " + n1.leaderTerm());
+                "n1 received " + event + ", and went on sending heartbeats. It was last the leader of term "
+                        + n1.leaderTerm());
     }
 
     // ---- single requests ------------------------------------------------------------------------------------------
@@ -392,7 +396,7 @@ final class Lab1PaperElectionTests {
         AppendEntriesReply reply = n1.appendEntries(leader, term, 0, 0, 0);
         n1.expect(
                 reply.getSuccess() && reply.getTerm() == term,
-                "Followers 1: respond to the requests of the leader.",
+                "Followers 1: respond to the requests of the leader. This reply must be true with term " + term + ".",
                 "n1 received a heartbeat from n" + leader + ", the leader of term " + term + ", and replied "
                         + reply.getSuccess() + " with term " + reply.getTerm());
     }
@@ -406,7 +410,7 @@ final class Lab1PaperElectionTests {
         n1.expect(
                 !reply.getSuccess() && reply.getTerm() == currentTerm,
                 OLDER_TERM_LEADER,
-                "n1 was in term " + currentTerm + ", received a heartbeat from n" + leader + ", the leader of term "
+                "n1 had seen term " + currentTerm + ", received a heartbeat from n" + leader + ", the leader of term "
                         + term + ", and replied " + reply.getSuccess() + " with term " + reply.getTerm());
     }
 }

@@ -5,6 +5,7 @@ import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.lastEntryIndex;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
@@ -224,15 +225,16 @@ final class Lab1PaperLeaderTests {
                 caughtUp,
                 Property.LIVENESS,
                 LOG_REPAIR,
-                "n1, the leader of term " + last.term() + ", did not replicate its entry at index " + last.index()
-                        + " to n" + follower.number() + ", which started with " + name + " of Figure 7");
+                "n1, the leader of term " + last.term() + ", did not replicate its log up to index " + last.index()
+                        + " to n" + follower.number() + ", which started with " + name
+                        + " of Figure 7, in the last " + TIMEOUT.toSeconds() + " s");
         for (int index = 1; index <= log.length; index++) {
             n1.expect(
                     follower.entryAt(index).equals(Optional.of(log[index - 1])),
                     Property.LOG_MATCHING,
                     LOG_REPAIR,
                     "n" + follower.number() + ", which started with " + name
-                            + " of Figure 7, still differs from the leader at index " + index);
+                            + " of Figure 7, differs from the leader's log in that figure at index " + index);
         }
         n1.expect(
                 follower.rejections() <= 30,
@@ -257,9 +259,10 @@ final class Lab1PaperLeaderTests {
                 n1.lastApplied() == 2 && n1.appliedCommand(1).equals("by n5"),
                 Property.STATE_MACHINE_SAFETY,
                 "Figure 8 (d): n5 can become leader and overwrite the entry of the older term.",
-                "n1 did not apply the 2 entries from n5, the leader of term " + (term + 1) + ". It applied "
-                        + n1.lastApplied() + " entries, the first with the command \""
-                        + beginningOf(n1.appliedCommand(1)) + '"');
+                "n1 must apply exactly the 2 entries from n5, the leader of term " + (term + 1)
+                        + ", the first with the command \"by n5\". It applied "
+                        + Quantity.of(n1.lastApplied(), "entry") + (n1.lastApplied() == 0 ? ""
+                        : ", starting with \"" + beginningOf(n1.appliedCommand(1)) + '"'));
         checkFigure8e(trial.nodeWithScriptedPeers(5));
     }
 
@@ -299,7 +302,8 @@ final class Lab1PaperLeaderTests {
                 Property.LIVENESS,
                 LOG_REPAIR,
                 "n1, the leader of term " + term + ", did not replicate its entry of term " + firstTerm
-                        + " to n2 and n3");
+                        + " to both n2 and n3 within " + TIMEOUT.toSeconds() + " s after its election. In this test,"
+                        + " requests that go beyond this entry of 600 KiB are lost");
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(3), n2, n3);
         expectNotCommitted(
                 n1,
@@ -321,7 +325,8 @@ final class Lab1PaperLeaderTests {
         return n1.propose(command)
                 .orElseThrow(() -> new Violation(
                         Property.LIVENESS,
-                        "n1, the leader, rejected a command. Leaders 2: accept commands from clients."));
+                        "n1 must be the leader by now, but it did not accept a command. Leaders 2: accept commands"
+                                + " from clients."));
     }
 
     /** Expects that n1 commits and applies the entry while {@code followers} reply to its requests. */
@@ -331,8 +336,10 @@ final class Lab1PaperLeaderTests {
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n1.lastApplied() >= entry.index(), followers),
                 Property.LIVENESS,
                 MAJORITY,
-                "n1, the leader of term " + entry.term() + ", did not apply index " + entry.index() + " within "
-                        + TIMEOUT.toSeconds() + " s, although a majority replied to its requests");
+                "n1, the leader of term " + entry.term() + ", did not apply index " + entry.index()
+                        + " in the last " + TIMEOUT.toSeconds() + " s, although " + (followers.length == 0
+                        ? "it alone is a majority"
+                        : "enough followers for a majority had the entry or were reachable"));
         n1.expect(
                 n1.appliedCommand(entry.index()).equals(command),
                 Property.STATE_MACHINE_SAFETY,
@@ -348,6 +355,6 @@ final class Lab1PaperLeaderTests {
                 n1.lastApplied() < entry.index(),
                 Property.LEADER_COMPLETENESS,
                 rule,
-                "n1 committed index " + entry.index() + " of term " + entry.term() + ", although " + situation);
+                "n1 applied index " + entry.index() + " of term " + entry.term() + ", although " + situation);
     }
 }

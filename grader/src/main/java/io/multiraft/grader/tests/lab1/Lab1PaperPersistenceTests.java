@@ -24,9 +24,12 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperPersistenceTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
-    private static final String TERM = "currentTerm is persistent: save it before you reply (Figure 2).";
-    private static final String VOTE = "votedFor is persistent: save it before you reply (Figure 2).";
-    private static final String LOG = "log[] is persistent: save new entries before you reply (Figure 2).";
+    private static final String TERM = "currentTerm is persistent: save it before you reply, and load it after a"
+            + " restart (Figure 2).";
+    private static final String VOTE = "votedFor is persistent: save it before you reply, and load it after a"
+            + " restart (Figure 2).";
+    private static final String LOG = "log[] is persistent: save changes before you reply, and load it after a"
+            + " restart (Figure 2).";
 
     // ---- term and vote --------------------------------------------------------------------------------------------
 
@@ -186,13 +189,14 @@ final class Lab1PaperPersistenceTests {
                 reply.getTerm() == currentTerm,
                 Property.DURABILITY,
                 TERM,
-                "n1 was in term " + currentTerm + ", restarted, and replied to n" + candidate + " with term "
+                "n1 had seen term " + currentTerm + ", restarted, and replied to n" + candidate + " with term "
                         + reply.getTerm());
         n1.expect(
                 !reply.getVoteGranted(),
                 Property.VOTE_ONCE,
                 VOTE,
-                "n1 had voted for another candidate or was in a higher term, restarted, and granted its vote to n"
+                "n1 had " + (term < currentTerm ? "seen term " : "voted for another candidate in term ")
+                        + currentTerm + ", restarted, and granted its vote to n"
                         + candidate + " in term " + term);
     }
 
@@ -217,8 +221,8 @@ final class Lab1PaperPersistenceTests {
                 voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
                 Property.DURABILITY,
                 LOG,
-                "The last entry of n1 was index " + index + " of term " + term
-                        + ", and n1 restarted. Its next RequestVote names index "
+                "After its restart, the last entry of n1 must be at index " + index + " of term " + term
+                        + ". Its next RequestVote names index "
                         + voteRequest.getLastLogIndex() + " of term "
                         + voteRequest.getLastLogTerm());
         return voteRequest.getTerm();

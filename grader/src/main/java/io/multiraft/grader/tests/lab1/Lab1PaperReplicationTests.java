@@ -68,7 +68,8 @@ final class Lab1PaperReplicationTests {
                     Property.LIVENESS,
                     "Followers 2: only messages of the current leader and granting a vote may reset the election"
                             + " timer.",
-                    "n1 started no election in time. It received vote requests of higher and higher terms from n3,"
+                    "n1 sent n2 no RequestVote within the maximum election timeout after it had last granted a vote."
+                            + " It received vote requests of higher and higher terms from n3,"
                             + " whose log is less up-to-date");
         }
     }
@@ -81,7 +82,8 @@ final class Lab1PaperReplicationTests {
                 reply.getVoteGranted() == granted && reply.getTerm() == term,
                 granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS,
                 UP_TO_DATE,
-                "n1, whose last entry is at index 3 with term 3, " + (reply.getVoteGranted() ? "granted" : "denied")
+                "n1, which has acknowledged entries up to index 3 with term 3, " + (reply.getVoteGranted()
+                        ? "granted" : "denied")
                         + " its vote to n3, whose last entry is at index " + lastLogIndex + " with term " + lastLogTerm
                         + ". The request was of term " + term + ", and the reply of term " + reply.getTerm());
     }
@@ -122,7 +124,8 @@ final class Lab1PaperReplicationTests {
                 !reply.getSuccess() && reply.getTerm() == 5,
                 Property.LOG_MATCHING,
                 CONSISTENCY,
-                "n1 has three entries of the terms 1, 1 and 2. It received an AppendEntries with prevLogIndex "
+                "n1 has acknowledged three entries of the terms 1, 1 and 2. It received an AppendEntries with"
+                        + " prevLogIndex "
                         + prevLogIndex
                         + " and prevLogTerm " + prevLogTerm + " from the leader of term 5, and replied "
                         + reply.getSuccess() + " with term " + reply.getTerm());
@@ -132,7 +135,8 @@ final class Lab1PaperReplicationTests {
                         && reply.getConflictIndex() <= Math.min(prevLogIndex, 4),
                 "A conflict hint consists of the term of the follower's entry at prev_log_index, and the first index"
                         + " of that term. If there is no such entry, it is term 0 and the first missing index (§5.3).",
-                "n1 has three entries of the terms 1, 1 and 2. It rejected an AppendEntries with prevLogIndex "
+                "n1 has acknowledged three entries of the terms 1, 1 and 2. It rejected an AppendEntries with"
+                        + " prevLogIndex "
                         + prevLogIndex + " and prevLogTerm " + prevLogTerm + " with conflict_term "
                         + reply.getConflictTerm() + " and conflict_index " + reply.getConflictIndex());
     }

@@ -4,6 +4,7 @@ package io.multiraft.grader.tests.lab1;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
@@ -63,16 +64,17 @@ final class Lab1PaperSnapshotTests {
         n1.expect(
                 n3.lastIncludedIndex() >= last.index() - 4 && n3.chunks().size() >= 3,
                 SEND_SNAPSHOT,
-                "n1 has compacted its log at least up to index " + (last.index() - 4)
+                "n1 was told to compact its log at least up to index " + (last.index() - 4)
                         + " and has a state of 2 MB. It sent n3, whose log was empty, a snapshot up to index "
-                        + n3.lastIncludedIndex() + " in "
-                        + n3.chunks().size() + " chunks");
+                        + n3.lastIncludedIndex() + " in " + Quantity.of(n3.chunks().size(), "chunk")
+                        + ". The snapshot must cover the compacted entries and have at least 3 chunks");
         for (InstallSnapshotRequest chunk : n3.chunks()) {
             n1.expect(
                     chunk.getTerm() == term && chunk.getLeader().equals("n1") && chunk.getLastIncludedTerm() == term,
                     "InstallSnapshot must contain the leader's term and name, and the term of the last included entry"
                             + " (Figure 13).",
-                    "n1, the leader of term " + term + ", sent n3 a chunk with leader " + chunk.getLeader() + ", term "
+                    "n1, the leader of term " + term + ", sent n3 a chunk with leader \"" + chunk.getLeader()
+                            + "\", term "
                             + chunk.getTerm() + " and last_included_term " + chunk.getLastIncludedTerm());
         }
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
@@ -97,7 +99,8 @@ final class Lab1PaperSnapshotTests {
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
-                "n1 did not send a complete snapshot to n3, whose log is empty, within " + TIMEOUT.toSeconds() + " s");
+                "n1 did not send a complete snapshot to n3, whose log is empty, in the last " + TIMEOUT.toSeconds()
+                        + " s");
         int chunks = n3.chunks().size();
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(2), n3);
         n3.acceptOnly(any -> true);
@@ -121,7 +124,7 @@ final class Lab1PaperSnapshotTests {
                 SEND_SNAPSHOT,
                 "n1 has a state of 2 MB. Its first chunk to n3 has "
                         + thirdAttempt.request().getRecordsCount() + " records, and done is "
-                        + secondAttempt.getDone());
+                        + secondAttempt.getDone() + ". This chunk must contain records and must not be the last");
         long nextOffset = thirdAttempt.request().getRecordsCount();
         requestOffset(n1, thirdAttempt, nextOffset);
         awaitChunk(n1, nextOffset); // this chunk is lost, too
@@ -268,8 +271,8 @@ final class Lab1PaperSnapshotTests {
                 reply.getVoteGranted() == granted,
                 granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS,
                 LAST_INCLUDED,
-                "n1, whose last entry was at index 4 with term 2 before it compacted its log, "
-                        + (granted ? "denied" : "granted") + " its vote in term " + reply.getTerm()
+                "n1, which had acknowledged entries up to index 4 with term 2 and was told to compact them, "
+                        + (granted ? "denied" : "granted") + " its vote in term " + term
                         + " to n3, whose last entry is at index " + lastLogIndex + " with term " + lastLogTerm);
     }
 
@@ -301,7 +304,7 @@ final class Lab1PaperSnapshotTests {
                 !replyToOlderTerm.getDone() && replyToOlderTerm.getTerm() == 5,
                 "InstallSnapshot 1: reply with the current term, and ignore the snapshot, if the leader's term is"
                         + " older.",
-                "n1 was in term 5, received a snapshot from n2, the leader of term 1, and replied with done = "
+                "n1 had seen term 5, received a snapshot from n2, the leader of term 1, and replied with done = "
                         + replyToOlderTerm.getDone() + " and term " + replyToOlderTerm.getTerm());
         expectLastApplied(n1, 4);
         InstallSnapshotReply replyToHigherTerm =
@@ -310,7 +313,8 @@ final class Lab1PaperSnapshotTests {
                 replyToHigherTerm.getTerm() == 8 && n1.requestVote(2, 7, 9, 6).getTerm() == 8,
                 "All servers 2: adopt any higher term seen in a request or reply (§5.1).",
                 "n1 received a snapshot from the leader of term 8, and replied with term " + replyToHigherTerm.getTerm()
-                        + ", or did not keep term 8");
+                        + (replyToHigherTerm.getTerm() == 8 ? ". But its reply to the next request, a RequestVote of"
+                        + " term 7, did not have term 8" : ""));
         expectLastEntry(n1, 6, 1, INSTALL);
         checkChunksResetElectionTimer(trial.nodeWithScriptedPeers(3));
     }
@@ -414,14 +418,14 @@ final class Lab1PaperSnapshotTests {
                 reply.getDone(),
                 Property.LIVENESS,
                 CHUNKS,
-                "n1 received every chunk that it had asked for, but did not reply with done");
+                "n1 received the chunk that it had asked for 10 times in a row, but did not reply with done");
         expectLastApplied(n1, 11);
 
         long term = n1.becomeLeader(2);
         n1.receiveReply(
                 awaitChunk(n1, 0),
                 InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
-        expectSnapshotsClosed(n1, "it had stepped down while it was sending a snapshot");
+        expectSnapshotsClosed(n1, "it had received a reply of a higher term to a snapshot chunk");
         n1.becomeLeader(2); // it stepped down because of the higher term in the reply
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
         n1.expect(
@@ -442,8 +446,7 @@ final class Lab1PaperSnapshotTests {
     private static String describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {
         List<SnapshotRecord> unexpected = new ArrayList<>(actual);
         unexpected.removeAll(expected);
-        String difference = unexpected.isEmpty()
-                ? ""
+        String difference = unexpected.isEmpty() ? ", in which records are missing, repeated or out of order"
                 : ", among them one that the newer snapshot does not have: "
                         + unexpected.get(0).getKey().toStringUtf8();
         return "a snapshot with " + actual.size() + " records" + difference;
@@ -459,7 +462,8 @@ final class Lab1PaperSnapshotTests {
                 !reply.getDone() && n1.lastApplied() == 0,
                 Property.STATE_MACHINE_SAFETY,
                 CHUNKS,
-                "n1 installed a snapshot before it had all chunks");
+                (reply.getDone() ? "n1 replied with done" : "n1 applied index " + n1.lastApplied())
+                        + " before it had received all chunks of the snapshot");
     }
 
     private static void expectNextOffset(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset) {

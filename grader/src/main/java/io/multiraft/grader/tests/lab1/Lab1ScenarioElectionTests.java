@@ -34,7 +34,8 @@ final class Lab1ScenarioElectionTests {
                 requestsUntilElection >= 1 && requestsUntilElection <= 30,
                 Property.RPC_BUDGET,
                 "3 servers must send 1 to 30 requests until the first leader is elected, but they sent "
-                        + requestsUntilElection);
+                        + requestsUntilElection + (cluster.leadersElected() == 0
+                        ? " in the first 10 s, and no leader sent a heartbeat" : ""));
 
         cluster.awaitLeader();
         long before = cluster.requestsSent();
@@ -89,9 +90,8 @@ final class Lab1ScenarioElectionTests {
             cluster.expect(
                     cluster.highestTerm() > term,
                     Property.LIVENESS,
-                    "Servers that do not hear from a leader must start elections, but there was no election in a"
-                            + " higher term than "
-                            + term + " for " + OBSERVATION_TIME.toSeconds() + " s");
+                    "Servers that do not hear from a leader must start elections, but no server sent a RequestVote"
+                            + " of a higher term than " + term + " in the last " + OBSERVATION_TIME.toSeconds() + " s");
             cluster.expect(
                     cluster.leadersElected() == leaders,
                     Property.ELECTION_SAFETY,
@@ -132,12 +132,12 @@ final class Lab1ScenarioElectionTests {
         cluster.expect(
                 cluster.leaderTerm() > term,
                 Property.LIVENESS,
-                "The servers must elect a new leader within " + OBSERVATION_TIME.toSeconds()
-                        + " s, because all messages of n" + oldLeader + ", the leader of term " + term
-                        + ", are lost, but there is no new leader");
+                "The servers must elect a new leader, because for the last " + OBSERVATION_TIME.toSeconds()
+                        + " s all messages of n" + oldLeader + ", the leader of term " + term
+                        + ", were lost, but no server has sent a heartbeat of a higher term");
         cluster.expectStableLeader(
                 OBSERVATION_TIME,
-                "n" + oldLeader + " receives heartbeats of the new leader and must not start an election");
+                "n" + oldLeader + " can receive heartbeats of the new leader and must not start an election");
         cluster.healNetwork();
         cluster.expectStableLeader(OBSERVATION_TIME, "the messages of n" + oldLeader + " arrive again");
     }
@@ -163,9 +163,9 @@ final class Lab1ScenarioElectionTests {
                 cluster.highestTerm() > term,
                 Property.LIVENESS,
                 "n" + follower
-                        + ", which does not hear from a leader, must start an election, but there was no election in a"
-                        + " higher term than "
-                        + term + " for " + OBSERVATION_TIME.toSeconds() + " s");
+                        + ", which does not hear from a leader, must start an election, but no server sent a"
+                        + " RequestVote of a higher term than " + term + " in the last "
+                        + OBSERVATION_TIME.toSeconds() + " s");
         cluster.healNetwork();
         cluster.expectStableLeader(OBSERVATION_TIME, "n" + follower + " receives messages again");
     }

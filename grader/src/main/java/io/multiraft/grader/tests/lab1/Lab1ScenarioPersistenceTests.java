@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -249,8 +250,10 @@ final class Lab1ScenarioPersistenceTests {
         cluster.expect(
                 cluster.leadersElected() >= minLeaders && cluster.commitIndex() >= minCommitIndex,
                 Property.LIVENESS,
-                "A group must elect at least " + minLeaders + " leaders and commit at least " + minCommitIndex
-                        + " entries during the faults of this run, but there were " + cluster.leadersElected()
-                        + " leaders and " + cluster.commitIndex() + " entries");
+                "A group must elect at least " + Quantity.of(minLeaders, "leader") + " and commit at least "
+                        + minCommitIndex
+                        + " entries during the faults of this run, but it had "
+                        + Quantity.of(cluster.leadersElected(), "leader") + " and committed "
+                        + Quantity.of(cluster.commitIndex(), "entry"));
     }
 }

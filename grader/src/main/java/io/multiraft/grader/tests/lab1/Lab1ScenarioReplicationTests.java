@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -153,7 +154,8 @@ final class Lab1ScenarioReplicationTests {
         int leader = cluster.awaitLeader();
         int follower = cluster.nodeAfter(leader);
         cluster.isolate(cluster.others(leader, follower));
-        expectNotCommitted(cluster, leader, "only n" + leader + " and n" + follower + " of 5 servers have it");
+        expectNotCommitted(cluster, leader, "only n" + leader + " and n" + follower
+                + " of 5 servers can reach each other");
         cluster.healNetwork();
         cluster.commit(3).onServers(5);
         cluster.awaitAllCaughtUp();
@@ -272,7 +274,8 @@ final class Lab1ScenarioReplicationTests {
                 "n" + isolatedServer + ", the leader of term " + term
                         + ", must be elected again, because its log is more up-to-date than those of n" + voters[0]
                         + " and n" + voters[1]
-                        + ", the only servers that it can reach, but it was not elected");
+                        + ", the only servers that it can reach, but it sent no heartbeat of a higher term in"
+                        + " the last " + TIMEOUT.toSeconds() + " s");
         cluster.isolate(voters);
         cluster.isolate(isolatedServer);
     }
@@ -386,8 +389,8 @@ final class Lab1ScenarioReplicationTests {
                 Property.LIVENESS,
                 "All " + servers + " servers must apply " + accepted.size() + " commands, up to index "
                         + last + ", within "
-                        + TIMEOUT.toSeconds() + " s, but only " + cluster.countApplied(last) + " servers have applied"
-                        + " them");
+                        + TIMEOUT.toSeconds() + " s after they were proposed, but only "
+                        + Quantity.of(cluster.countApplied(last), "server") + " did");
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
@@ -47,7 +48,8 @@ final class Lab1ScenarioSnapshotTests {
             cluster.expect(
                     cluster.raftStateBytes(node) <= LOG_BYTES_MAX_AFTER_CRASH,
                     Property.SIZE_BUDGET,
-                    "n" + follower + " crashed while it received a snapshot. After 400 more commands, n" + node
+                    "n" + follower + " crashed after it had missed 60 large commands, for which it needed a"
+                            + " snapshot. After 400 more commands, n" + node
                             + " may store at most " + LOG_BYTES_MAX_AFTER_CRASH
                             + " bytes of term, vote and log, but it stores " + cluster.raftStateBytes(node) + " bytes");
         }
@@ -112,7 +114,7 @@ final class Lab1ScenarioSnapshotTests {
                 taken.compareTo(Duration.ofSeconds(5)) <= 0,
                 Property.LIVENESS,
                 "20 commands must be committed within 5 s while n" + laggingServer
-                        + " receives a snapshot, but they took " + taken.toMillis() + " ms");
+                        + " needs a snapshot, but they took " + taken.toMillis() + " ms");
         cluster.commit(1).onServers(3);
         cluster.awaitAllCaughtUp();
         expectSnapshotsInstalled(cluster, 1);
@@ -120,9 +122,9 @@ final class Lab1ScenarioSnapshotTests {
                 cluster.snapshotChunksSentTo(laggingServer) >= 3,
                 Property.SIZE_BUDGET,
                 "A state of more than 1.2 MB must be sent to n" + laggingServer
-                        + " in at least 3 chunks of at most 512 KiB, but only "
-                        + cluster.snapshotChunksSentTo(laggingServer)
-                        + " chunks were sent");
+                        + " in at least 3 chunks of at most 512 KiB, but it was sent "
+                        + Quantity.of(cluster.snapshotChunksSentTo(laggingServer), "chunk")
+                        + ", not counting snapshots that consist of a single chunk");
     }
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
@@ -173,7 +175,7 @@ final class Lab1ScenarioSnapshotTests {
                     cluster.raftStateBytes(node) <= LOG_BYTES_MAX,
                     Property.SIZE_BUDGET,
                     "n" + node + " may store at most " + LOG_BYTES_MAX
-                            + " bytes of term, vote and log, because it compacts its log every " + COMPACT_EVERY
+                            + " bytes of term, vote and log, because it must compact its log every " + COMPACT_EVERY
                             + " entries, but at index " + cluster.lastApplied(node)
                             + " it stores " + cluster.raftStateBytes(node) + " bytes");
         }
@@ -184,6 +186,6 @@ final class Lab1ScenarioSnapshotTests {
                 cluster.snapshotsInstalled() >= minimum,
                 Property.LIVENESS,
                 "Servers that lack entries which all others have discarded must install snapshots, at least " + minimum
-                        + " in this run, but only " + cluster.snapshotsInstalled() + " were installed");
+                        + " in this run, but they installed only " + cluster.snapshotsInstalled());
     }
 }

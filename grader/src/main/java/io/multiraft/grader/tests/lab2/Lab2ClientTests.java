@@ -4,6 +4,7 @@ package io.multiraft.grader.tests.lab2;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.tests.ClientUnderTest;
 import io.multiraft.grader.tests.ClientUnderTest.ReceivedRequest;
 import io.multiraft.grader.tests.Graded;
@@ -125,13 +126,14 @@ final class Lab2ClientTests {
         client.expect(
                 ids.size() == clients,
                 Property.EXACTLY_ONCE,
-                clients + " clients must have " + clients + " different ids, but there were only " + ids.size());
+                clients + " clients must have " + clients + " different ids, but their first " + clients
+                        + " requests contained only " + ids.size());
         client.expect(
                 upperHalves.size() > clients / 2,
                 Property.EXACTLY_ONCE,
                 "Client ids must be random numbers of 64 bits, so that two clients practically never have the same"
                         + " one, but the upper 32 bits of "
-                        + clients + " ids had only " + upperHalves.size() + " different values");
+                        + clients + " ids had only " + Quantity.of(upperHalves.size(), "distinct value"));
     }
 
     @Graded(step = "2B", points = 1, title = "a client tries other servers if one does not reply", runs = 2)
@@ -235,8 +237,8 @@ final class Lab2ClientTests {
             client.expect(
                     client.requestCount() >= 5,
                     Property.LIVENESS,
-                    "The client must keep retrying while there is no leader, but it sent only " + client.requestCount()
-                            + " requests in 4 s");
+                    "The client must keep retrying while there is no leader, but it sent only "
+                            + Quantity.of(client.requestCount(), "request") + " in 4 s");
         }
     }
 
@@ -257,7 +259,8 @@ final class Lab2ClientTests {
                 !second.isDone(),
                 Property.LINEARIZABILITY,
                 "The client must ignore the late reply from n" + firstAttempt.server()
-                        + " to the previous command, but it reported this reply as the result of the current command");
+                        + " to the previous command, but it reported " + second
+                        + " for the current command, to which no server has replied");
         client.receiveOk(request, "second");
         expectResult(client, second, "the reply to its command");
         client.expect(
@@ -341,7 +344,8 @@ final class Lab2ClientTests {
         client.expect(
                 next.result().get() instanceof KvResult.TooLarge tooLarge && tooLarge.limitBytes() == 5,
                 Property.LIVENESS,
-                "The client must report TOO_LARGE as the result and must not retry, but it reported "
+                "The client must report TOO_LARGE with the limit of 5 bytes as the result and must not retry, but it"
+                        + " reported "
                         + next.result().get());
         PendingResult<KvResult> missing = client.submit(GET);
         client.receiveReply(

@@ -54,7 +54,7 @@ final class Lab2OperationTests {
             cluster.expect(
                     client.delete("k"),
                     Property.LINEARIZABILITY,
-                    "A delete of an existing key must succeed, but the result was NO_SUCH_KEY");
+                    "A delete of an existing key must succeed, but it returned an error");
             cluster.expect(
                     !client.delete("k"),
                     Property.LINEARIZABILITY,
@@ -122,8 +122,9 @@ final class Lab2OperationTests {
             cluster.expect(
                     found.getValue().equals(put.getValue()),
                     Property.LINEARIZABILITY,
-                    "Keys and values may be any bytes, also invalid UTF-8, but a read did not"
-                            + " return the value that was put");
+                    "Keys and values may be any bytes, also invalid UTF-8, but after a put of such bytes, a read"
+                            + " returned " + (found.getError() == ErrorCode.OK ? "another value"
+                            : found.getError().toString()));
         }
     }
 
@@ -178,8 +179,8 @@ final class Lab2OperationTests {
                 found.getValue().size() == maxValueBytes && found.getValue().byteAt(maxValueBytes - 1) == 'w',
                 Property.LINEARIZABILITY,
                 "After a rejected append of \"vv\" and a successful append of \"w\", the value must have "
-                        + maxValueBytes + " bytes and end with \"w\", but a read returned "
-                        + found.getValue().size() + " bytes"
+                        + maxValueBytes + " bytes and end with \"w\", but a read returned " + found.getError()
+                        + " and " + found.getValue().size() + " bytes"
                         + (found.getValue().size() == maxValueBytes ? " with a different last byte" : ""));
         KvReply huge = call(cluster, graderClient, leader, 10, command(Operation.PUT, "x", "v".repeat(800 << 10)));
         cluster.expect(
@@ -240,7 +241,7 @@ final class Lab2OperationTests {
             for (Operation operation : List.of(Operation.PUT, Operation.APPEND, Operation.GET, Operation.DELETE)) {
                 Optional<KvReply> reply = cluster.call(
                         graderClient, follower, graderClient.request(1, command(operation, "k", "2")), SHORT_TIME);
-                String message = "The follower n" + follower + " must immediately reject a " + operation
+                String message = "The follower n" + follower + " must immediately reject the " + operation
                         + " with NOT_LEADER and the leader hint n" + leader + ", but "
                         + reply.map(received -> "the reply was " + received.getError() + " with the hint \""
                                         + received.getLeaderHint() + '"')
@@ -253,7 +254,8 @@ final class Lab2OperationTests {
         cluster.expect(
                 cluster.commitIndex() == committed,
                 Property.LINEARIZABILITY,
-                "Commands that followers have rejected must not be committed, but the commit index went from "
+                "No entry may be committed while clients send only commands that followers reject, but the commit"
+                        + " index went from "
                         + committed
                         + " to " + cluster.commitIndex());
     }
@@ -359,7 +361,8 @@ final class Lab2OperationTests {
         cluster.expect(
                 replied,
                 Property.LIVENESS,
-                "The deposed leader n" + oldLeader + " must reply to its 3 pending requests within 3 s, but it replied"
+                "The deposed leader n" + oldLeader + " must reply to its 3 pending requests within 3 s after it can"
+                        + " reach the others again, but it replied"
                         + " to "
                         + replies.size());
         cluster.expect(
@@ -415,7 +418,8 @@ final class Lab2OperationTests {
             cluster.expect(
                     pending.stream().allMatch(StoreClient::isExecuted),
                     Property.LIVENESS,
-                    "10 concurrent clients must all get a result, because there are no faults, but some got none");
+                    "10 concurrent clients must all get a result, because there are no faults, but some got an error"
+                            + " or no reply within 3 s");
         }
         cluster.expectLinearizable();
     }

@@ -53,13 +53,14 @@ final class Lab2ReadTests {
         n1.expect(
                 accepted.isPresent(),
                 "Figure 2, Leaders 2: accept commands from clients.",
-                "n1, the leader, rejected a command");
+                "n1, the leader, did not accept a command");
         replyToAppendEntries(n1, 2, 5);
         long index = accepted.get().index();
         n1.expect(
                 n1.lastApplied() >= index,
                 "Figure 2, Leaders 4: an entry of the current term is committed when a majority of the servers has it.",
-                "n1, the leader, did not commit its entry, although all peers replied to all requests");
+                "n1, the leader, did not apply its entry within 300 ms after accepting it, although all peers"
+                        + " replied to all requests");
         n1.discardRequests();
         return index;
     }
@@ -110,7 +111,8 @@ final class Lab2ReadTests {
                 isReady(read),
                 Property.LIVENESS,
                 LEADERSHIP_RULE,
-                "n1 returned no read index, although n2 and n3 had confirmed its leadership. Its result: " + read);
+                "n1 returned no read index, although n2 and n3 were replying to AppendEntries for the last 300 ms."
+                        + " Its result: " + read);
         n1.expect(
                 index(read) >= committed,
                 Property.LINEARIZABILITY,
@@ -146,7 +148,7 @@ final class Lab2ReadTests {
                 isReady(firstRead),
                 Property.LIVENESS,
                 LEADERSHIP_RULE,
-                "n1 returned no read index, although n2 and n3 had confirmed its leadership");
+                "n1 returned no read index within 5 ms after n2 and n3 had confirmed its leadership");
         n1.expect(
                 !isReady(secondRead),
                 Property.LINEARIZABILITY,
@@ -235,7 +237,8 @@ final class Lab2ReadTests {
                     !isReady(read),
                     Property.LINEARIZABILITY,
                     CURRENT_TERM_RULE,
-                    "n1 returned the read index " + index(read) + " before it had committed an entry of its new term");
+                    "n1 returned the read index " + index(read)
+                            + " before any follower had acknowledged an entry of its new term");
         }
         n1.discardRequests();
         replyToAppendEntries(n1, 2, 5);
@@ -271,7 +274,7 @@ final class Lab2ReadTests {
                 waiting.result().orElse(null) instanceof ReadIndex.NotLeader,
                 isReady(waiting) ? Property.LINEARIZABILITY : Property.LIVENESS,
                 "ReadIndex: a leader that steps down must return NotLeader for all pending reads.",
-                "n1 was deposed by n4, the leader of term " + (term + 1) + ", and returned " + waiting
+                "n1 received a heartbeat from n4, the leader of term " + (term + 1) + ", and returned " + waiting
                         + " for a pending read");
 
         RaftNodeUnderTest single = trial.nodeWithScriptedPeers(1);
@@ -308,9 +311,8 @@ final class Lab2ReadTests {
         n1.expect(
                 read.result().isEmpty(),
                 Property.LINEARIZABILITY,
-                "A read with read index 3 must wait, because only index 1 is applied, but the reply was \""
-                        + read.result()
-                                .map(reply -> reply.getValue().toStringUtf8())
+                "A read with read index 3 must wait, because only index 1 is applied, but the reply was "
+                        + read.result().map(reply -> reply.getError() + " \"" + reply.getValue().toStringUtf8())
                                 .orElse("") + '"');
         n1.applyNext(1);
         n1.expect(
@@ -325,7 +327,8 @@ final class Lab2ReadTests {
                 "A read with read index 3 must return \"3\" as soon as index 3 is applied, but "
                         + read.result()
                                 .map(reply ->
-                                        "it returned \"" + reply.getValue().toStringUtf8() + '"')
+                                        "it returned " + reply.getError() + " \"" + reply.getValue().toStringUtf8()
+                                                + '"')
                                 .orElse("there was no reply"));
         n1.expect(
                 another.result().isPresent(),
@@ -387,8 +390,8 @@ final class Lab2ReadTests {
         cluster.expect(
                 pending.stream().allMatch(StoreClient::isExecuted),
                 Property.LIVENESS,
-                CONCURRENT_READS + " concurrent reads must all get a result, because there are no faults, but some got"
-                        + " none");
+                CONCURRENT_READS + " concurrent reads must all get a result, because there are no faults, but some"
+                        + " got an error or no reply within 2 s");
         cluster.expect(
                 sentByServers <= maxSentByServers,
                 Property.RPC_BUDGET,

@@ -209,7 +209,7 @@ final class Lab2SessionTests {
             }
         }
         expectValue(
-                cluster, leader, "k", expected.toString(), "each client has appended each of its values exactly once");
+                cluster, leader, "k", expected.toString(), "each append was sent twice and must take effect once");
     }
 
     @Graded(step = "2B", points = 3, title = "a very late duplicate has no effect", runs = 2)
@@ -304,7 +304,8 @@ final class Lab2SessionTests {
         n1.expect(
                 actual.equals(expected),
                 Property.EXACTLY_ONCE,
-                "The reply must be \"" + expected + "\", because " + why + ", but it was \"" + actual + '"');
+                "The reply must be \"" + expected + "\", because " + why + ", but it was "
+                        + pending.result().get().getError() + " \"" + actual + '"');
     }
 
     @Graded(step = "2B", points = 2, title = "a client's session does not grow with its commands", runs = 2)

@@ -6,6 +6,7 @@ import static io.multiraft.kv.KvCommands.command;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
@@ -159,8 +160,8 @@ final class Lab2SnapshotTests {
                 cluster.compactions() >= 3,
                 Property.SIZE_BUDGET,
                 "Each of 3 servers must compact its log during 200 larger commands, because together they are 5 times"
-                        + " as large as the limit, but there were only "
-                        + cluster.compactions() + " compactions");
+                        + " as large as the limit, but together they made only "
+                        + Quantity.of(cluster.compactions(), "compaction"));
         cluster.expect(
                 cluster.compactions() <= 60,
                 Property.RPC_BUDGET,
@@ -281,13 +282,14 @@ final class Lab2SnapshotTests {
                 replied,
                 Property.LIVENESS,
                 "n" + oldLeader
-                        + " must reply to its 3 pending requests when it installs a snapshot that covers their"
-                        + " indices, but it replied to "
+                        + " must reply to its 3 pending requests when it steps down or installs a snapshot that"
+                        + " covers their indices, but 5 s after its isolation ended it had replied to "
                         + replies.size());
         cluster.expect(
                 replies.stream().noneMatch(reply -> reply.getError() == ErrorCode.OK),
                 Property.LINEARIZABILITY,
-                "Commands that were never committed must not be acknowledged, but one of them was acknowledged");
+                "Commands that were never committed must not be acknowledged, but n" + oldLeader
+                        + " replied OK to a command that it had received while it was isolated");
         client.expectValue(
                 "k", "0", Property.LINEARIZABILITY, "the appends on the deposed leader were never committed");
         cluster.awaitAllCaughtUp();

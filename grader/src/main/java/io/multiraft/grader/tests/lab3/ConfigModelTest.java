@@ -291,7 +291,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         Violation.unless(
                 after.version() == version,
                 Property.CONFIG_HISTORY,
-                () -> description + " has created version " + version
+                () -> description + " has returned version " + version
                         + ", but the latest configuration has the version " + after.version());
         versions.add(after);
     }

@@ -33,11 +33,13 @@ final class Lab3HistoryTests {
         for (long version = 0; version <= newest; version++) {
             versions.add(client.query(version));
         }
+        long first = client.latest().version();
+        long second = client.latest().version();
         cluster.expect(
-                client.latest().version() == newest,
+                first == newest,
                 Property.CONFIG_HISTORY,
-                "Version " + newest + " is the latest, but a query returned version "
-                        + client.latest().version());
+                "Version " + newest + " is the latest, but a query returned version " + first
+                        + ", and the next one version " + second);
         return versions;
     }
 
@@ -100,8 +102,8 @@ final class Lab3HistoryTests {
             cluster.expect(
                     after.equals(before),
                     Property.CONFIG_HISTORY,
-                    "All versions must be the same on every leader, but some of them differ after a change of the"
-                            + " leader");
+                    "All versions must be the same on every leader, but some of them differ after n" + laggingServer
+                            + " has caught up and n" + other + " was isolated for a while");
         }
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.raftStateBytes(node);
@@ -169,8 +171,9 @@ final class Lab3HistoryTests {
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
                     "A server that " + history
-                            + " must compute the same configuration as the other servers. It computed "
-                            + ConfigJson.write(found) + ", and another server computed " + ConfigJson.write(expected)
+                            + " must compute the same configuration as the other servers. Its latest"
+                            + " configuration is " + ConfigJson.write(found) + ", and that of another server is "
+                            + ConfigJson.write(expected)
                             + ".");
         }
     }
@@ -259,7 +262,8 @@ final class Lab3HistoryTests {
             if (server.latest().version() != (joined ? 1 : 0)) {
                 throw new Violation(
                         Property.CONFIG_HISTORY,
-                        "A command that was refused has created version "
+                        "A refused command must create no version, so the latest version must be " + (joined ? 1
+                                : 0) + ", but it is "
                                 + server.latest().version() + ".");
             }
             ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));

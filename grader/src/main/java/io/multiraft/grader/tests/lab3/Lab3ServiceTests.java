@@ -56,7 +56,8 @@ final class Lab3ServiceTests {
         cluster.expect(
                 found.equals(expected),
                 Property.CONFIG_HISTORY,
-                "A Join without rebalancing and five Moves must create " + expected + ", but they created " + found);
+                "A Join without rebalancing and five Moves must create " + expected
+                        + ", but the latest configuration is " + found);
         cluster.checkHistory(client);
     }
 
@@ -90,7 +91,7 @@ final class Lab3ServiceTests {
             cluster.expect(
                     created == version + 1,
                     Property.CONFIG_HISTORY,
-                    "The command must create the next version, " + (version + 1) + ", but it created version "
+                    "The command must create the next version, " + (version + 1) + ", but it returned version "
                             + created);
             version = created;
         }
@@ -101,7 +102,8 @@ final class Lab3ServiceTests {
                     result instanceof ConfigResult.NoSuchVersion
                             || (missing < -1 && result instanceof ConfigResult.Refused),
                     Property.CONFIG_HISTORY,
-                    "A query for version " + missing + ", which does not exist, must return an error, but it returned "
+                    "A query for version " + missing + ", which does not exist, must return NO_SUCH_VERSION, but it"
+                            + " returned "
                             + ResultText.of(result));
         }
     }
@@ -156,7 +158,8 @@ final class Lab3ServiceTests {
             cluster.expect(
                     latest == version,
                     Property.CONFIG_HISTORY,
-                    "A command that " + description + " must create no version, but it created version " + latest);
+                    "A command that " + description + " must create no version, but the latest version went from "
+                            + version + " to " + latest);
         });
         client.change(ConfigCommands.leave(List.of(1L)));
         client.change(join(group(1, groups(1).get(1L).get(1).text()), group(3, "x:1", "\u00fc".repeat(300))));
@@ -175,7 +178,8 @@ final class Lab3ServiceTests {
             groups += 500;
             reply = server.execute(largeJoin(groups));
         }
-        String description = "A Join with 500 groups, which makes the configuration too long,";
+        String description = "A Join of 500 more groups must succeed unless it makes the configuration too long. In"
+                + " that case, it";
         expectRefused(cluster, reply, description);
         ConfigCommand.Builder withoutRebalance = largeJoin(groups).toBuilder();
         withoutRebalance.getJoinBuilder().setNoRebalance(true);
@@ -185,8 +189,7 @@ final class Lab3ServiceTests {
                 bytes <= Config.MAX_ENCODED_BYTES && bytes > Config.MAX_ENCODED_BYTES * 9 / 10,
                 Property.SIZE_BUDGET,
                 "Configurations of up to " + Config.MAX_ENCODED_BYTES
-                        + " bytes must be accepted, and longer ones must be refused, but the last accepted"
-                        + " configuration has "
+                        + " bytes must be accepted, and longer ones must be refused, but the latest configuration has "
                         + bytes + " bytes, and a configuration with " + (groups + 500) + " groups was refused");
         Config latest = server.latest();
         expectRefused(
@@ -285,7 +288,7 @@ final class Lab3ServiceTests {
                                 && reply.get().getError() == ErrorCode.OK
                                 && reply.get().getVersion() == version,
                         Property.EXACTLY_ONCE,
-                        "Every attempt of a command must return the version that it created, " + version
+                        "Every attempt of a command must return the one version that the command creates, " + version
                                 + ", but the reply was "
                                 + reply.map(FieldText::of).orElse("missing"));
             }
@@ -312,8 +315,8 @@ final class Lab3ServiceTests {
             cluster.expect(
                     reply.isPresent() && reply.get().getError() == ErrorCode.REFUSED,
                     Property.EXACTLY_ONCE,
-                    "A Join that was refused, because the group had already joined, must be refused in all later"
-                            + " attempts, but the reply was "
+                    (copy == 0 ? "A Join of a group that has already joined must be refused"
+                            : "A Join that was refused must be refused in all later attempts") + ", but the reply was "
                             + reply.map(FieldText::of).orElse("missing"));
             if (copy == 0) {
                 client.change(ConfigCommands.leave(List.of(2L)));
@@ -344,9 +347,7 @@ final class Lab3ServiceTests {
                     pending.stream().allMatch(each -> each.result().orElse(null) instanceof ConfigResult.Changed),
                     Property.LINEARIZABILITY,
                     "Ten concurrent commands for different groups must all succeed, but the results were "
-                            + pending.stream()
-                                    .map(each -> each.result().orElse(null))
-                                    .toList());
+                            + pending);
             Config latest = clients.get(0).latest();
             cluster.expect(
                     latest.groups().size() == (round == 1 ? 0 : 10),
@@ -384,7 +385,7 @@ final class Lab3ServiceTests {
                     reply.isEmpty() || reply.get().getError() != ErrorCode.OK,
                     Property.LINEARIZABILITY,
                     "n" + deposed + ", a leader that has been deposed and does not know it, must not return a"
-                            + " configuration, because a newer one than its own exists, but it did");
+                            + " configuration, because a newer one than its own exists, but it replied OK to a query");
             cluster.rejoin(deposed);
             cluster.awaitAllCaughtUp();
             long latest = client.latest().version();

@@ -71,8 +71,8 @@ final class Lab4AvailabilityTests {
         cluster.expect(
                 IntStream.range(0, 10).noneMatch(buckets) || !cluster.isSettledWithin(Duration.ofMillis(1)),
                 Property.SINGLE_OWNER,
-                () -> "No group may serve a bucket before it has received all data of the bucket, but all buckets"
-                        + " are served");
+                () -> "No group may serve a bucket before it has received all data of the bucket, but the groups"
+                        + " report all buckets as served, although some transfers cannot be complete yet");
     }
 
     @Graded(
@@ -98,7 +98,7 @@ final class Lab4AvailabilityTests {
                     clients,
                     bucket -> !awaitedBuckets.contains(bucket),
                     UNMOVED_BUCKET_TIMEOUT,
-                    "they have not moved. Their groups are only waiting for other buckets, from group " + downGid
+                    "they have not moved. Only other buckets must be transferred, from group " + downGid
                             + ", which is down");
             cluster.runMillis(400);
         }
@@ -178,7 +178,7 @@ final class Lab4AvailabilityTests {
                     clients,
                     bucket -> bucket != largeBucket,
                     UNMOVED_BUCKET_TIMEOUT,
-                    "they have not moved. Only bucket " + largeBucket + ", which is large, is being transferred");
+                    "they have not moved. Only bucket " + largeBucket + ", which is large, has a new owner");
             cluster.runMillis(300);
         }
         expectNotAllServed(cluster, bucket -> bucket == largeBucket);

@@ -64,7 +64,7 @@ final class Lab4CrashTests {
                         new Fault(delayMicros, 700 * MS, new Effect.Crash(List.of("groups"), 0))));
         cluster.join(2);
         cluster.runMillis(1_500);
-        cluster.awaitSettled("all servers are running again, after both groups had crashed when "
+        cluster.awaitSettled("the only fault is a crash of both groups for 0.7 s, set for the moment when "
                 + ShardTriggerEvents.describe(event) + ". The groups must continue without any client request");
         cluster.expectAllWrites(client, "the logs and the states must survive the crash");
         cluster.appendToAllBuckets(client);
@@ -132,13 +132,15 @@ final class Lab4CrashTests {
         cluster.expect(
                 StoreClient.isExecuted(append),
                 Property.LIVENESS,
-                () -> "Group 1 executed a command, but its reply was lost. Then the group lost bucket 5 to group 2."
-                        + " The client must get the result of the command from group 2, but it got "
+                () -> "A client had a command for bucket 5 while all replies from group 1 to it were lost. Then the"
+                        + " bucket was assigned to group 2. The client must get the result from group 2 within 9 s"
+                        + " after that, but it reported "
                         + append);
         cluster.healNetwork();
         StoreClient other = cluster.client();
         cluster.append(other, key);
-        cluster.expectAllWrites(other, "the append was executed before the bucket moved");
+        cluster.expectAllWrites(other, "each write must take effect once, even if it is retried after its bucket"
+                + " has moved");
         checkRejectedCommandCanBeRetried(cluster, 6);
         checkOlderSessionsDoNotReplaceNewerOnes(cluster, 7, 8);
         cluster.expectAllWrites(other, "duplicate commands must not change anything");
@@ -162,7 +164,9 @@ final class Lab4CrashTests {
                 Property.EXACTLY_ONCE,
                 () -> "Group 2 rejected a command while it did not own bucket " + bucket
                         + ", and replied OK to it when it owned the bucket. So it must"
-                        + " have executed the command, but the value is missing");
+                        + " have executed the command, but this write was executed by "
+                        + cluster.groupThatWrote(key, "again;").map(gid -> "the store of group "
+                        + gid).orElse("no group's store"));
     }
 
     /**
@@ -274,7 +278,7 @@ final class Lab4CrashTests {
         cluster.join(2);
         cluster.leave(1);
         cluster.runMillis(4_000);
-        cluster.awaitSettled("the servers of group 1, which were down for 3.5 s, are running again");
+        cluster.awaitSettled("the only fault is a crash of group 1 for 3.5 s, set for a moment during the transfer");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "group 1 must send the remaining chunks after its restart");
         Lab4MigrationTests.expectBucketsMoved(cluster);

@@ -58,7 +58,8 @@ final class Lab4GarbageTests {
                 stored <= limit,
                 Property.SIZE_BUDGET,
                 () -> "All servers together may store at most " + limit + " bytes, because each of the " + keys
-                        + " values of " + bytes + " bytes is stored by three servers, but they store " + stored
+                        + " values of " + bytes + " bytes needs to be stored by only three servers, but they store "
+                        + stored
                         + " bytes");
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
         checkSessionsAreDeleted(cluster);
@@ -84,7 +85,8 @@ final class Lab4GarbageTests {
                 cluster.group(1).dataBytes() <= limit,
                 Property.SIZE_BUDGET,
                 () -> "The three servers of group 1, which has lost all buckets, may store at most " + limit
-                        + " bytes in total and no sessions of the 60 clients that wrote to the group, but they store "
+                        + " bytes in total, which leaves no room for the sessions of its 60 clients, but 20 s after"
+                        + " the handover they store "
                         + cluster.group(1).dataBytes() + " bytes");
     }
 

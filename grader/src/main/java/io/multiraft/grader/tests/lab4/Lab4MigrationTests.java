@@ -7,6 +7,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.PendingResult;
@@ -88,12 +89,13 @@ final class Lab4MigrationTests {
                 chunks >= 30,
                 chunks == 0 ? Property.HANDOVER : Property.SIZE_BUDGET,
                 () -> "30 records must be transferred in at least 30 chunks, because no two of them fit into a chunk of"
-                        + " 60 bytes, but there were " + chunks + " chunks");
+                        + " 60 bytes, but group 2 received " + Quantity.of(chunks, "chunk"));
         cluster.expect(
                 inTime,
                 Property.AVAILABILITY,
-                () -> "A leader that has installed a chunk must request the next one immediately, so that " + chunks
-                        + " chunks arrive within " + CHUNKS_TIMEOUT.toMillis() + " ms, but they took longer");
+                () -> "A leader that has installed a chunk must request the next one immediately, so that the"
+                        + " migration is complete within " + CHUNKS_TIMEOUT.toMillis()
+                        + " ms after the Move, but it took longer, with " + chunks + " chunks");
         for (String key : keys.subList(0, 5)) {
             cluster.append(client, key);
         }
@@ -170,8 +172,8 @@ final class Lab4MigrationTests {
                 missing.isEmpty(),
                 Property.HANDOVER,
                 () -> "Group 2 must have all appends to key " + key
-                        + " in bucket 5 that group 1 acknowledged before it lost the"
-                        + " bucket with version " + cluster.latestConfig().version() + ", but these are missing: "
+                        + " in bucket 5 that group 1 acknowledged, because it owns the bucket in version "
+                        + cluster.latestConfig().version() + ", but a read at its leader did not return these: "
                         + missing);
         cluster.expectAllWrites(client, "a bucket must move with all of its data");
         expectBucketsMoved(cluster);
@@ -264,8 +266,8 @@ final class Lab4MigrationTests {
             cluster.expect(
                     cluster.awaitVersion(gid, 2, Duration.ofSeconds(5)),
                     Property.LIVENESS,
-                    () -> "Group " + group + " must adopt version 2, with which it leaves, within 5 s, but it has not"
-                            + " adopted it");
+                    () -> "Group " + group + " must adopt version 2, with which it leaves, within 5 s after the"
+                            + " Leave, but its status does not report this version");
         }
         StoreClient waitingClient = cluster.client();
         String key = cluster.keyOf(trial.random().nextInt(10));
@@ -276,7 +278,7 @@ final class Lab4MigrationTests {
         cluster.expect(
                 !append.isDone(),
                 Property.SINGLE_OWNER,
-                () -> "No command may be executed, because no group owns a bucket in version "
+                () -> "A command must wait until its deadline, because no group owns a bucket in version "
                         + cluster.latestConfig().version() + ", but an append to " + key + " returned "
                         + append);
         cluster.join(3);
@@ -344,8 +346,9 @@ final class Lab4MigrationTests {
         cluster.expect(
                 cluster.isSettledWithin(Duration.ofSeconds(60)),
                 Property.LIVENESS,
-                () -> "Two groups that have missed at least 140 configurations must adopt the latest one within 60 s,"
-                        + " but they have not adopted it");
+                () -> "Two groups that have missed at least 140 configurations must adopt the latest one and serve"
+                        + " all of their buckets within 60 s after they can reach the config servers again, but"
+                        + " their status does not report this");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "every bucket must follow all configurations in order");
         expectBucketsMoved(cluster);

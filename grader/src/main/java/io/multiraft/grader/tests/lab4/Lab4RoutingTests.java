@@ -74,7 +74,7 @@ final class Lab4RoutingTests {
                     Property.SINGLE_OWNER,
                     () -> "A command on bucket " + id + " must be executed by the store of group " + owner
                             + ", which owns the bucket in version 1, but it was executed by "
-                            + group.map(gid -> "group " + gid).orElse("no group"));
+                            + group.map(gid -> "group " + gid).orElse("no group's store"));
         }
         cluster.writeToAllBuckets(client);
         cluster.appendToAllBuckets(client);
@@ -127,9 +127,8 @@ final class Lab4RoutingTests {
             cluster.expect(
                     found.getValue().toStringUtf8().equals(value),
                     Property.SINGLE_OWNER,
-                    () -> "Key " + key + " must have the value that was written in group " + owner + ", but a read"
-                            + " returned "
-                            + found.getValue().toStringUtf8());
+                    () -> "Key " + key + " must have the value that was written in group " + owner
+                            + ", but a read returned \"" + found.getValue().toStringUtf8() + '"');
         }
     }
 
@@ -255,7 +254,7 @@ final class Lab4RoutingTests {
                 () -> "If no group owns the bucket, the client must wait until its deadline of 3 s and give up with"
                         + " a reason that contains \"bucket " + bucket + " has no group\", but after "
                         + time.toMillis()
-                        + " ms the result was " + result);
+                        + " ms it had reported " + result);
         PendingResult<KvResult> waiting = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "waiting;"));
         cluster.runMillis(500);
         cluster.join(1);
@@ -328,7 +327,8 @@ final class Lab4RoutingTests {
         cluster.expect(
                 StoreClient.isExecuted(append),
                 Property.LIVENESS,
-                () -> "A client that got no reply for 3 s must retry its command successfully, but it got " + append);
+                () -> "A client that got no reply for 3 s must retry its command successfully, but it reported "
+                        + append);
         cluster.appendToAllBuckets(other);
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(other, "a retry must not take effect again");
@@ -370,7 +370,7 @@ final class Lab4RoutingTests {
                     () -> client.address()
                             + " must give each command a positive sequence number, which is higher than that of the"
                             + " previous command, in whichever group, and stays the same in retries, but it sent"
-                            + " number " + request.getSequence() + " after " + newest
+                            + " number " + request.getSequence() + (newest == 0 ? " first" : " after " + newest)
                             + (earlier == null || earlier.getCommand().equals(request.getCommand())
                                     ? ""
                                     : ", and for two different commands"));
