@@ -15,8 +15,8 @@ import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.check.shard.BucketOracle;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.KnownConfigs;
+import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
-import io.multiraft.grader.check.shard.TransferLog;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.harness.ShardHarness;
@@ -79,7 +79,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final TrackedKeys trackedKeys;
     private final BucketOracle bucketOracle;
     private final ShardTriggerEvents triggerEvents;
-    private final TransferLog transferLog = new TransferLog();
+    private final LastHandoverMessages lastHandoverMessages = new LastHandoverMessages();
     private ClientNode<ConfigCommand, ConfigResult> admin;
     private ScriptedPeer statusClient;
     private final Map<Address, StatusReply> statuses = new HashMap<>();
@@ -104,7 +104,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(bucketOracle);
         simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
         simulation.addObserver(triggerEvents);
-        simulation.addObserver(transferLog);
+        simulation.addObserver(lastHandoverMessages);
         simulation.faults().defineSelector("groups", gidByServer::keySet);
         simulation.faults().defineSelector("leader", this::leaders);
     }
@@ -432,7 +432,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private String describeAwaited(List<BucketState> buckets) {
         BucketState first = buckets.get(0);
         return "; waits for bucket " + first.getBucket() + " (version " + first.getFromVersion() + ") from group "
-                + first.getFromGid() + ": " + transferLog.explainDelay(first)
+                + first.getFromGid() + ": " + lastHandoverMessages.explainDelay(first)
                 + (buckets.size() == 1 ? "" : " (it waits for " + buckets.size() + " buckets from this group)");
     }
 }

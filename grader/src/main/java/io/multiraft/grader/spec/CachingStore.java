@@ -37,8 +37,8 @@ final class CachingStore extends StoreWrapper {
     private void checkCache(StateReader state) {
         if (writes != storedWrites(state)) {
             onMistake.accept("passes the application a state in which its write counter is " + storedWrites(state)
-                        + ", but the application last wrote or loaded " + writes + ". The state must keep all writes,"
-                        + " and Application.stateReplaced must be called after the state is loaded or replaced");
+                    + ", but the application last wrote or loaded " + writes + ". The state must keep all writes,"
+                    + " and Application.stateReplaced must be called after the state is loaded or replaced");
             writes = storedWrites(state);
         }
     }

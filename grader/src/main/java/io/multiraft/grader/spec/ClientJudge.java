@@ -290,7 +290,8 @@ final class ClientJudge implements Observer {
                 !isWithoutReply || tried.size() == servers.size(),
                 Property.LIVENESS,
                 () -> "The last " + window + " attempts of " + command.name()
-                        + " have had no reply, but c1 has tried only " + tried + " of the " + servers.size() + " servers in these attempts");
+                        + " have had no reply, but c1 has tried only " + tried + " of the " + servers.size()
+                        + " servers in these attempts");
     }
 
     /** 4A: if a group does not reply, the client queries the configuration, because the group may have left. */

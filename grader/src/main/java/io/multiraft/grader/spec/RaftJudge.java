@@ -487,8 +487,8 @@ final class RaftJudge implements Observer {
         Violation.unless(
                 status.lastIndex() == state.log().lastIndex(),
                 isRestarting ? Property.DURABILITY : Property.LOG_MATCHING,
-                () -> "n1's log must end at index " + state.log().lastIndex() + ", but Raft.status says that it ends at index "
-                        + status.lastIndex());
+                () -> "n1's log must end at index " + state.log().lastIndex()
+                        + ", but Raft.status says that it ends at index " + status.lastIndex());
         long removable = Math.max(server.get().mayBeCompactedUpTo(), installedIndex);
         Violation.unless(
                 isRestarting || status.firstIndex() <= Math.max(removable, previousCompactedIndex) + 1,
@@ -951,9 +951,10 @@ final class RaftJudge implements Observer {
                             && request.getCandidate().equals("n1"),
                     Property.PROTOCOL,
                     () -> request.getCandidate().equals("n1")
-                        ? "n1's log " + state.log().describeEnd() + ", but its RequestVote says "
-                        + request.getLastLogIndex() + "@" + request.getLastLogTerm()
-                        : "n1 must name itself as the candidate, but its RequestVote says \"" + request.getCandidate() + "\"");
+                            ? "n1's log " + state.log().describeEnd() + ", but its RequestVote says "
+                                    + request.getLastLogIndex() + "@" + request.getLastLogTerm()
+                            : "n1 must name itself as the candidate, but its RequestVote says \""
+                                    + request.getCandidate() + "\"");
         }
     }
 
@@ -982,10 +983,11 @@ final class RaftJudge implements Observer {
                         + ", prev_log_term " + request.getPrevLogTerm() + ", "
                         + Quantity.of(request.getEntriesCount(), "entry") + ". "
                         + (last > log.lastIndex()
-                        ? "Its log " + log.describeEnd()
-                        : log.matches(prev, request.getPrevLogTerm())
-                        ? "The request must contain the terms and commands of " + LogModel.describeEntries(prev + 1, last)
-                        : "prev_log_term must be " + log.term(prev)));
+                                ? "Its log " + log.describeEnd()
+                                : log.matches(prev, request.getPrevLogTerm())
+                                        ? "The request must contain the terms and commands of "
+                                                + LogModel.describeEntries(prev + 1, last)
+                                        : "prev_log_term must be " + log.term(prev)));
         checkPayload(
                 "AppendEntries",
                 request.getEntriesList().stream()
@@ -1059,9 +1061,9 @@ final class RaftJudge implements Observer {
                         + chunk.getOffset() + ", " + Quantity.of(chunk.getRecordsCount(), "record")
                         + (chunk.getDone() ? ", done" : ", not done") + ". "
                         + (end <= records.size() && chunk.getDone() == (end == records.size())
-                        ? "The state has other keys or values at these positions"
-                        : "The state consists of " + Quantity.of(records.size(), "record")
-                        + ", and a chunk must be done exactly if it ends with the last one"));
+                                ? "The state has other keys or values at these positions"
+                                : "The state consists of " + Quantity.of(records.size(), "record")
+                                        + ", and a chunk must be done exactly if it ends with the last one"));
     }
 
     /** 1D 9: a leader sends a lost chunk again, and not those before it, unless the follower asks for them. */

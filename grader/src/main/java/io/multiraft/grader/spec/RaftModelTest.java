@@ -796,7 +796,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                     Property.LIVENESS,
                     () -> "n1 must commit and apply entry " + index
                             + ", because a majority of the servers replies to all requests. But it has not applied it "
-                        + RECOVERY_TIMEOUT / 1_000 / MILLI + " s after the proposal"
+                            + RECOVERY_TIMEOUT / 1_000 / MILLI + " s after the proposal"
                             + (isSendingSnapshotTo(slowest) ? ", while it sends a snapshot to " + slowest.name() : ""));
             replyToPendingRequests(followers.subList(0, majority() - 1), Set.of());
             replyToPendingRequests(followers.subList(majority() - 1, peers.size()), Set.of("InstallSnapshot"));
@@ -821,7 +821,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 !isLeader() || !readJudge.isPending(first),
                 Property.LIVENESS,
                 () -> "n1 must return a read index for the first of these reads, because all other servers reply to all"
-                        + " requests. But it has not done so " + CONSTANT_READS * READ_INTERVAL / MILLI + " ms after this read arrived");
+                        + " requests. But it has not done so " + CONSTANT_READS * READ_INTERVAL / MILLI
+                        + " ms after this read arrived");
     }
 
     private boolean isLeader() {

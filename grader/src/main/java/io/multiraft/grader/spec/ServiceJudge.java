@@ -130,7 +130,8 @@ final class ServiceJudge {
         String member = request.member().address().text();
         if (!isDecided(request)) {
             return member + " must complete " + request.text() + " with TimedOut, because "
-                    + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms have passed since it arrived, and requestTimeout is "
+                    + (simulation.nowMicros() - request.sentMicros()) / MILLI
+                    + " ms have passed since it arrived, and requestTimeout is "
                     + requestTimeout() / MILLI + " ms";
         }
         String reason;
@@ -143,8 +144,8 @@ final class ServiceJudge {
         } else {
             reason = "no call of Raft.readIndex is pending, and no read index remains to be applied";
         }
-        return member + " must complete " + request.text() + ", because " + reason + ". But "
-                        + REPLY_DELAY / MILLI + " ms later there is still no outcome";
+        return member + " must complete " + request.text() + ", because " + reason + ". But " + REPLY_DELAY / MILLI
+                + " ms later there is still no outcome";
     }
 
     private void judge(ServiceRequest request, Outcome outcome) {
@@ -202,8 +203,8 @@ final class ServiceJudge {
         String facts = "The outcome of " + request.text() + " is " + describe(request, outcome) + ", but "
                 + (permitted.isEmpty()
                         ? (request.method() == Method.READ && request.entry().isEmpty()
-                        ? "the read must wait until index " + request.committedBefore() + " is applied"
-                        : "no applied entry contained this command")
+                                ? "the read must wait until index " + request.committedBefore() + " is applied"
+                                : "no applied entry contained this command")
                         : permitted.stream()
                                 .map(each -> describe(request, each))
                                 .distinct()

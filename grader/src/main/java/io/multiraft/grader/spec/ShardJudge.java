@@ -230,8 +230,9 @@ final class ShardJudge implements Observer {
                     Property.DETERMINISM,
                     () -> server.address() + " has applied the log up to index " + index + " and is at " + status
                             + (index == 0
-                        ? ". A group must begin at " + expected
-                        : ". Another server, or the same one earlier, was at " + expected + " after this entry"));
+                                    ? ". A group must begin at " + expected
+                                    : ". Another server, or the same one earlier, was at " + expected
+                                            + " after this entry"));
             status.lastChanges()
                     .forEach((bucket, version) -> checkLastChange(server, status.version(), bucket, version));
         }
@@ -316,8 +317,8 @@ final class ShardJudge implements Observer {
                                 : " and did not yet serve its new buckets "
                                         + before.awaitedHandovers().keySet())
                         + (version >= history.size()
-                        ? ". The latest configuration is version " + (history.size() - 1)
-                        : ". It must adopt the versions one by one, and none while it is waiting for a bucket"));
+                                ? ". The latest configuration is version " + (history.size() - 1)
+                                : ". It must adopt the versions one by one, and none while it is waiting for a bucket"));
         GroupModel next = ShardSpecification.adopt(before, history);
         frozenCopies.putAll(next.copies());
         return next;
@@ -600,8 +601,8 @@ final class ShardJudge implements Observer {
                 !permitted.isEmpty(),
                 Property.SINGLE_OWNER,
                 Property.LINEARIZABILITY,
-                () -> server.address() + " replies " + reply.getError() + " to " + get + ", but group 1 does not serve bucket " + bucket
-                        + " in version " + state().version());
+                () -> server.address() + " replies " + reply.getError() + " to " + get
+                        + ", but group 1 does not serve bucket " + bucket + " in version " + state().version());
         throw new Violation(
                 state().version() <= 1 ? Property.LINEARIZABILITY : Property.HANDOVER,
                 Property.LINEARIZABILITY,

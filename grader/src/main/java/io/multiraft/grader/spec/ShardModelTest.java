@@ -806,7 +806,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                     simulation.nowMicros() < start + MOVED_BUCKET_TIMEOUT,
                     Property.AVAILABILITY,
                     () -> "Group " + neighbour.gid() + " has replied to all requests for "
-                        + MOVED_BUCKET_TIMEOUT / SECOND + " s, but group 1 does not serve all buckets that group "
+                            + MOVED_BUCKET_TIMEOUT / SECOND + " s, but group 1 does not serve all buckets that group "
                             + neighbour.gid() + " has for it. Group 1 does not yet serve buckets "
                             + judge.state().awaitedHandovers().keySet());
             replyToRequests(neighbour, 3);
@@ -859,7 +859,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private String describeStall() {
         GroupModel state = judge.state();
-        StringBuilder facts = new StringBuilder("All servers have been running and the other groups replying for " + SETTLE_TIMEOUT / SECOND
+        StringBuilder facts = new StringBuilder("All servers have been running and the other groups replying for "
+                + SETTLE_TIMEOUT / SECOND
                 + " s, but not all groups are ready. The latest configuration is version " + (history.size() - 1)
                 + ", group 1 is at version " + state.version() + ".");
         state.awaitedHandovers()
@@ -970,7 +971,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                     simulation.nowMicros() < end,
                     Property.SIZE_BUDGET,
                     () -> "Group 1 has lost all buckets, and all groups have received theirs. But "
-                        + DELETION_TIMEOUT / SECOND + " s later, " + garbage.get());
+                            + DELETION_TIMEOUT / SECOND + " s later, " + garbage.get());
             for (NeighbourGroup neighbour : neighbours) {
                 replyToRequests(neighbour, 1);
                 delete(neighbour, choose(group.servers(), round));

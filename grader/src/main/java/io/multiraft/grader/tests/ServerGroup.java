@@ -146,8 +146,9 @@ public class ServerGroup extends SystemUnderTest {
                     Property.LIVENESS,
                     address(node) + " must reply to AppendEntries of " + address(leader) + ", the leader of term "
                             + term
-                            + (replyTerm == 0 ? ", but it has sent no reply with this term"
-                            : ", but the term of its last reply is " + replyTerm));
+                            + (replyTerm == 0
+                                    ? ", but it has sent no reply with this term"
+                                    : ", but the term of its last reply is " + replyTerm));
         }
     }
 
@@ -416,10 +417,9 @@ public class ServerGroup extends SystemUnderTest {
     }
 
     final String describeState() {
-        StringBuilder state = new StringBuilder(
-                leader().map(leader -> address(leader) + " is the leader of term " + termLedBy(leader))
-                        .orElse("No reachable server is sending heartbeats in the newest term of the"
-                                + " reachable servers"));
+        StringBuilder state = new StringBuilder(leader().map(
+                        leader -> address(leader) + " is the leader of term " + termLedBy(leader))
+                .orElse("No reachable server is sending heartbeats in the newest term of the" + " reachable servers"));
         state.append(". Reachable servers: ").append(names(reachable()));
         state.append(". Commit index: ").append(monitor.committedIndex()).append(". Applied:");
         members.forEach(member -> state.append(' ').append(member).append('=').append(monitor.appliedIndex(member)));

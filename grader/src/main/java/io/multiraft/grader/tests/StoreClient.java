@@ -81,8 +81,8 @@ public final class StoreClient {
                 Property.LIVENESS,
                 () -> "A client must get a result within 10 s, because there are no faults that affect it, but "
                         + address + " got none for " + command.getOperation() + " of the "
-                        + keyDescription.apply(command.getKey()) + (pending.isDone() ? ". It reported " + pending
-                        : ""));
+                        + keyDescription.apply(command.getKey())
+                        + (pending.isDone() ? ". It reported " + pending : ""));
         return pending.result().orElseThrow();
     }
 

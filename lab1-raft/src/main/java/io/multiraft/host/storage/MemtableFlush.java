@@ -41,7 +41,7 @@ final class MemtableFlush {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
         // During recovery, LevelDB may silently drop a damaged last batch. So end with a batch that is safe to lose:
-// the second iteration only repeats the checkpoint.
+        // the second iteration only repeats the checkpoint.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();

@@ -218,6 +218,7 @@ final class RoutingClient implements KvClient {
         } else if (pending.currentAttempt.equals(Optional.of(attempt))) {
             pending.lastError =
                     attempt.route().server() + " of group " + attempt.route().gid() + " returned " + reply.getError();
+            pending.currentAttempt = Optional.empty();
             handleError(pending, attempt, reply);
         }
     }

@@ -95,7 +95,8 @@ public final class ConfigHistoryChecker {
             Violation.unless(
                     version > operation.latestKnownAtCall || (version < 0 && version != ConfigCommands.LATEST),
                     Property.LINEARIZABILITY,
-                    () -> CommandRules.describe(operation.command) + " returned NO_SUCH_VERSION, but " + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
+                    () -> CommandRules.describe(operation.command) + " returned NO_SUCH_VERSION, but "
+                            + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
         } else if (result instanceof ConfigResult.Changed changed) {
             checkChanged(operation, changed.version());
         } else if (result instanceof ConfigResult.Refused refused) {
@@ -120,7 +121,8 @@ public final class ConfigHistoryChecker {
         Violation.unless(
                 requested != ConfigCommands.LATEST || config.version() >= operation.latestKnownAtCall,
                 Property.LINEARIZABILITY,
-                () -> "A query for the latest version returned version " + config.version() + ", but " + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
+                () -> "A query for the latest version returned version " + config.version() + ", but "
+                        + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
         checkUnchanged("a reply to a client", config);
         latestKnownVersion = Math.max(latestKnownVersion, config.version());
     }

@@ -57,7 +57,7 @@ public final class VersionOracle implements Observer {
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
                     node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
- + " have both applied the log up to index " + sample.index()
+                            + " have both applied the log up to index " + sample.index()
                             + ", but their latest versions differ: " + ConfigHistoryChecker.describe(latest) + " and "
                             + ConfigHistoryChecker.describe(first.latest()) + ".");
         }
@@ -111,7 +111,8 @@ public final class VersionOracle implements Observer {
                     Property.CONFIG_HISTORY,
                     Property.DETERMINISM,
                     node + " returned " + reply.getError()
- + (reply.getError() == ErrorCode.OK ? " without a configuration" : "") + " to a query for " + queried + ", which exists.");
+                            + (reply.getError() == ErrorCode.OK ? " without a configuration" : "") + " to a query for "
+                            + queried + ", which exists.");
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new Violation(
                     Property.PROTOCOL,

@@ -56,7 +56,7 @@ public final class StateOracle implements Observer {
                     Property.DETERMINISM,
                     alsoViolated,
                     node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
- + " have both applied the log up to index " + index
+                            + " have both applied the log up to index " + index
                             + ", but the same reads return different results on them."
                             + (fromSnapshot ? " " + installers + " had installed a snapshot." : ""));
         }

@@ -102,7 +102,8 @@ final class AcknowledgementOracle extends RaftOracle {
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
                 () -> message.from() + " starts an election in term " + request.getTerm()
-                        + " and says that its log ends with " + entry(request.getLastLogIndex(), request.getLastLogTerm())
+                        + " and says that its log ends with "
+                        + entry(request.getLastLogIndex(), request.getLastLogTerm())
                         + ". But in term " + acknowledged.term() + " it had confirmed to " + acknowledged.leader()
                         + " that it has " + entry(acknowledged.index(), acknowledged.entryTerm())
                         + ", and no later leader has replaced that entry.");
@@ -154,7 +155,8 @@ final class AcknowledgementOracle extends RaftOracle {
                         + ". So " + message.from() + " had to reject the request.");
         throw new Violation(
                 Property.DURABILITY,
-                message.from() + " rejects an AppendEntries with prevLogIndex " + index + " and prevLogTerm " + entryTerm
+                message.from() + " rejects an AppendEntries with prevLogIndex " + index + " and prevLogTerm "
+                        + entryTerm
                         + ". But it had confirmed its log up to index " + acknowledged.index()
                         + " to the same leader in the same term, " + request.getTerm() + ", with its reply to "
                         + acknowledged.method() + ".");

@@ -116,7 +116,8 @@ final class CommitOracle extends RaftOracle {
         checkNewLeader(message.from(), request.getTerm());
         checkCommittedEntries(message, request);
         if (request.getLeaderCommit() > committedIndex()) {
-            checkAndRecordCommit(message.from(), request.getTerm(), request.getLeaderCommit(), "announces the commit of", null);
+            checkAndRecordCommit(
+                    message.from(), request.getTerm(), request.getLeaderCommit(), "announces the commit of", null);
         }
     }
 
@@ -160,8 +161,9 @@ final class CommitOracle extends RaftOracle {
         Violation.unless(
                 commit.term() >= leaderTerm || commit.entryTerm() == 0 || commit.entryTerm() == entryTerm,
                 Property.LEADER_COMPLETENESS,
-                () -> message.from() + ", the leader of term " + leaderTerm + ", sends " + entry(index, entryTerm) + ". But " + commit.leader() + " had committed "
-                        + entry(index, commit.entryTerm()) + " in term " + commit.term() + ".");
+                () -> message.from() + ", the leader of term " + leaderTerm + ", sends " + entry(index, entryTerm)
+                        + ". But " + commit.leader() + " had committed " + entry(index, commit.entryTerm())
+                        + " in term " + commit.term() + ".");
     }
 
     /**
@@ -186,7 +188,8 @@ final class CommitOracle extends RaftOracle {
                 Property.LEADER_COMPLETENESS,
                 consequence,
                 () -> leader + ", the leader of term " + term + ", " + action + " "
-                        + entry(index, entryTerm.getAsLong()) + ", which " + holders + " have. A leader may count replicas only for entries of its own term: an entry of an older"
+                        + entry(index, entryTerm.getAsLong()) + ", which " + holders
+                        + " have. A leader may count replicas only for entries of its own term: an entry of an older"
                         + " term can still be overwritten (Raft §5.4.2, Figure 8).");
         recordCommits(leader, term, index);
     }
@@ -296,7 +299,8 @@ final class CommitOracle extends RaftOracle {
                 Property.STATE_MACHINE_SAFETY,
                 () -> node + " applied index " + index + ", but it could not know that this entry is committed. "
                         + (follower.leaderCommit < index
-                                ? "The highest leaderCommit in a request that it has accepted is " + follower.leaderCommit + "."
+                                ? "The highest leaderCommit in a request that it has accepted is "
+                                        + follower.leaderCommit + "."
                                 : "Its log is known to match the log of the leader of term " + follower.leaderTerm
                                         + " only up to index " + follower.matchedIndex
                                         + ". Later entries may conflict."));

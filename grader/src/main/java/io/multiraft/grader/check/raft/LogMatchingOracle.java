@@ -66,8 +66,9 @@ final class LogMatchingOracle extends RaftOracle {
                 prevTerm <= request.getTerm() && (index == 0) == (prevTerm == 0),
                 Property.LOG_MATCHING,
                 () -> message.from() + " accepts an AppendEntries of " + request.getLeader()
-                        + ", the leader of term " + request.getTerm() + ", with prevLogIndex " + index + " and prevLogTerm " + prevTerm
- + ". Such an entry cannot exist.");
+                        + ", the leader of term " + request.getTerm() + ", with prevLogIndex " + index
+                        + " and prevLogTerm " + prevTerm
+                        + ". Such an entry cannot exist.");
         recordLeaderEntry(message.to(), logOf(request.getTerm()), request.getTerm(), index, prevTerm);
         if (request.getEntriesCount() > 0) {
             checkSameEntry(message.to(), index + 1, prevTerm, request.getEntries(0));
@@ -97,9 +98,10 @@ final class LogMatchingOracle extends RaftOracle {
         Violation.unless(
                 knownTerm == null || knownTerm == term,
                 Property.LOG_MATCHING,
-                () -> leader + ", the leader of term " + leaderTerm + ", has named both term " + knownTerm + " and term " + term
- + " for index " + index + " in its AppendEntries requests."
- + " They must match its log, to which a leader only appends.");
+                () -> leader + ", the leader of term " + leaderTerm + ", has named both term " + knownTerm
+                        + " and term " + term
+                        + " for index " + index + " in its AppendEntries requests."
+                        + " They must match its log, to which a leader only appends.");
     }
 
     private void checkSameEntry(Address leader, long index, long prevTerm, LogEntry entry) {

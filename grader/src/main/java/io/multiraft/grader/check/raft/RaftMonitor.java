@@ -82,7 +82,7 @@ public final class RaftMonitor implements Observer {
             return "No server has sent AppendEntries yet; the highest term in a request is " + highestTerm() + ".";
         } else if (highestTerm() > leaderTerm()) {
             return "No server has sent AppendEntries in a term after " + leaderTerm()
- + ", but there was an election in term "
+                    + ", but there was an election in term "
                     + highestTerm() + ".";
         }
         return leader().map(leader -> leader + " was elected in term " + leaderTerm() + ", the latest election.")

@@ -185,8 +185,8 @@ final class RecoveryOracle extends RaftOracle {
             throw new Violation(
                     Property.DURABILITY,
                     "A copy of " + node + " that was booted from its storage throws " + e
- + " while it starts or handles its first request"
- + ". A frequent cause: the code removes log entries in memory, but not in storage.");
+                            + " while it starts or handles its first request"
+                            + ". A frequent cause: the code removes log entries in memory, but not in storage.");
         }
     }
 }

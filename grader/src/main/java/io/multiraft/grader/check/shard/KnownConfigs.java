@@ -37,8 +37,9 @@ public final class KnownConfigs implements Observer {
                     Property.CONFIG_HISTORY,
                     "The config servers have sent two different configurations with version " + config.version()
                             + (known.buckets().equals(config.buckets())
- ? ". Groups: " + known.groups() + " and " + config.groups()
- : ". Owners of the buckets: " + known.buckets() + " and " + config.buckets()) + ".");
+                                    ? ". Groups: " + known.groups() + " and " + config.groups()
+                                    : ". Owners of the buckets: " + known.buckets() + " and " + config.buckets())
+                            + ".");
         }
     }
 

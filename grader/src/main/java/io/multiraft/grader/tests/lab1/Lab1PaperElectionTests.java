@@ -134,7 +134,8 @@ final class Lab1PaperElectionTests {
                     request.request().getTerm() == term + 1
                             && request.request().getCandidate().equals("n1"),
                     "Candidates 1: increment the current term and request votes for yourself.",
-                    "After term " + term + ", n1 requested votes for \"" + request.request().getCandidate()
+                    "After term " + term + ", n1 requested votes for \""
+                            + request.request().getCandidate()
                             + "\" in term "
                             + request.request().getTerm());
             term++;

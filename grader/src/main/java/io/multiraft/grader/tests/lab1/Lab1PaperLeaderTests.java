@@ -261,8 +261,10 @@ final class Lab1PaperLeaderTests {
                 "Figure 8 (d): n5 can become leader and overwrite the entry of the older term.",
                 "n1 must apply exactly the 2 entries from n5, the leader of term " + (term + 1)
                         + ", the first with the command \"by n5\". It applied "
-                        + Quantity.of(n1.lastApplied(), "entry") + (n1.lastApplied() == 0 ? ""
-                        : ", starting with \"" + beginningOf(n1.appliedCommand(1)) + '"'));
+                        + Quantity.of(n1.lastApplied(), "entry")
+                        + (n1.lastApplied() == 0
+                                ? ""
+                                : ", starting with \"" + beginningOf(n1.appliedCommand(1)) + '"'));
         checkFigure8e(trial.nodeWithScriptedPeers(5));
     }
 
@@ -337,9 +339,10 @@ final class Lab1PaperLeaderTests {
                 Property.LIVENESS,
                 MAJORITY,
                 "n1, the leader of term " + entry.term() + ", did not apply index " + entry.index()
-                        + " in the last " + TIMEOUT.toSeconds() + " s, although " + (followers.length == 0
-                        ? "it alone is a majority"
-                        : "enough followers for a majority had the entry or were reachable"));
+                        + " in the last " + TIMEOUT.toSeconds() + " s, although "
+                        + (followers.length == 0
+                                ? "it alone is a majority"
+                                : "enough followers for a majority had the entry or were reachable"));
         n1.expect(
                 n1.appliedCommand(entry.index()).equals(command),
                 Property.STATE_MACHINE_SAFETY,

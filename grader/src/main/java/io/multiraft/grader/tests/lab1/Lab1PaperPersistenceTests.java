@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperPersistenceTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
-    private static final String TERM = "currentTerm is persistent: save it before you reply, and load it after a"
-            + " restart (Figure 2).";
-    private static final String VOTE = "votedFor is persistent: save it before you reply, and load it after a"
-            + " restart (Figure 2).";
-    private static final String LOG = "log[] is persistent: save changes before you reply, and load it after a"
-            + " restart (Figure 2).";
+    private static final String TERM =
+            "currentTerm is persistent: save it before you reply, and load it after a" + " restart (Figure 2).";
+    private static final String VOTE =
+            "votedFor is persistent: save it before you reply, and load it after a" + " restart (Figure 2).";
+    private static final String LOG =
+            "log[] is persistent: save changes before you reply, and load it after a" + " restart (Figure 2).";
 
     // ---- term and vote --------------------------------------------------------------------------------------------
 

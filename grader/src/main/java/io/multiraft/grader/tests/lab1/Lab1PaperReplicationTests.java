@@ -82,8 +82,8 @@ final class Lab1PaperReplicationTests {
                 reply.getVoteGranted() == granted && reply.getTerm() == term,
                 granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS,
                 UP_TO_DATE,
-                "n1, which has acknowledged entries up to index 3 with term 3, " + (reply.getVoteGranted()
-                        ? "granted" : "denied")
+                "n1, which has acknowledged entries up to index 3 with term 3, "
+                        + (reply.getVoteGranted() ? "granted" : "denied")
                         + " its vote to n3, whose last entry is at index " + lastLogIndex + " with term " + lastLogTerm
                         + ". The request was of term " + term + ", and the reply of term " + reply.getTerm());
     }

@@ -66,7 +66,8 @@ final class Lab1PaperSnapshotTests {
                 SEND_SNAPSHOT,
                 "n1 was told to compact its log at least up to index " + (last.index() - 4)
                         + " and has a state of 2 MB. It sent n3, whose log was empty, a snapshot up to index "
-                        + n3.lastIncludedIndex() + " in " + Quantity.of(n3.chunks().size(), "chunk")
+                        + n3.lastIncludedIndex() + " in "
+                        + Quantity.of(n3.chunks().size(), "chunk")
                         + ". The snapshot must cover the compacted entries and have at least 3 chunks");
         for (InstallSnapshotRequest chunk : n3.chunks()) {
             n1.expect(
@@ -313,8 +314,10 @@ final class Lab1PaperSnapshotTests {
                 replyToHigherTerm.getTerm() == 8 && n1.requestVote(2, 7, 9, 6).getTerm() == 8,
                 "All servers 2: adopt any higher term seen in a request or reply (§5.1).",
                 "n1 received a snapshot from the leader of term 8, and replied with term " + replyToHigherTerm.getTerm()
-                        + (replyToHigherTerm.getTerm() == 8 ? ". But its reply to the next request, a RequestVote of"
-                        + " term 7, did not have term 8" : ""));
+                        + (replyToHigherTerm.getTerm() == 8
+                                ? ". But its reply to the next request, a RequestVote of"
+                                        + " term 7, did not have term 8"
+                                : ""));
         expectLastEntry(n1, 6, 1, INSTALL);
         checkChunksResetElectionTimer(trial.nodeWithScriptedPeers(3));
     }
@@ -446,7 +449,8 @@ final class Lab1PaperSnapshotTests {
     private static String describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {
         List<SnapshotRecord> unexpected = new ArrayList<>(actual);
         unexpected.removeAll(expected);
-        String difference = unexpected.isEmpty() ? ", in which records are missing, repeated or out of order"
+        String difference = unexpected.isEmpty()
+                ? ", in which records are missing, repeated or out of order"
                 : ", among them one that the newer snapshot does not have: "
                         + unexpected.get(0).getKey().toStringUtf8();
         return "a snapshot with " + actual.size() + " records" + difference;

@@ -34,8 +34,8 @@ final class Lab1ScenarioElectionTests {
                 requestsUntilElection >= 1 && requestsUntilElection <= 30,
                 Property.RPC_BUDGET,
                 "3 servers must send 1 to 30 requests until the first leader is elected, but they sent "
-                        + requestsUntilElection + (cluster.leadersElected() == 0
-                        ? " in the first 10 s, and no leader sent a heartbeat" : ""));
+                        + requestsUntilElection
+                        + (cluster.leadersElected() == 0 ? " in the first 10 s, and no leader sent a heartbeat" : ""));
 
         cluster.awaitLeader();
         long before = cluster.requestsSent();

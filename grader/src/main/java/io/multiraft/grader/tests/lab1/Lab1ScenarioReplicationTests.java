@@ -154,8 +154,8 @@ final class Lab1ScenarioReplicationTests {
         int leader = cluster.awaitLeader();
         int follower = cluster.nodeAfter(leader);
         cluster.isolate(cluster.others(leader, follower));
-        expectNotCommitted(cluster, leader, "only n" + leader + " and n" + follower
-                + " of 5 servers can reach each other");
+        expectNotCommitted(
+                cluster, leader, "only n" + leader + " and n" + follower + " of 5 servers can reach each other");
         cluster.healNetwork();
         cluster.commit(3).onServers(5);
         cluster.awaitAllCaughtUp();

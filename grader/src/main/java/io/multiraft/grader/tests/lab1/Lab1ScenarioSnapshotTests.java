@@ -113,8 +113,8 @@ final class Lab1ScenarioSnapshotTests {
         cluster.expect(
                 taken.compareTo(Duration.ofSeconds(5)) <= 0,
                 Property.LIVENESS,
-                "20 commands must be committed within 5 s while n" + laggingServer
-                        + " needs a snapshot, but they took " + taken.toMillis() + " ms");
+                "20 commands must be committed within 5 s while n" + laggingServer + " needs a snapshot, but they took "
+                        + taken.toMillis() + " ms");
         cluster.commit(1).onServers(3);
         cluster.awaitAllCaughtUp();
         expectSnapshotsInstalled(cluster, 1);

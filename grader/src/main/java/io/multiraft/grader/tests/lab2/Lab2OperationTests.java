@@ -123,8 +123,10 @@ final class Lab2OperationTests {
                     found.getValue().equals(put.getValue()),
                     Property.LINEARIZABILITY,
                     "Keys and values may be any bytes, also invalid UTF-8, but after a put of such bytes, a read"
-                            + " returned " + (found.getError() == ErrorCode.OK ? "another value"
-                            : found.getError().toString()));
+                            + " returned "
+                            + (found.getError() == ErrorCode.OK
+                                    ? "another value"
+                                    : found.getError().toString()));
         }
     }
 

@@ -312,8 +312,11 @@ final class Lab2ReadTests {
                 read.result().isEmpty(),
                 Property.LINEARIZABILITY,
                 "A read with read index 3 must wait, because only index 1 is applied, but the reply was "
-                        + read.result().map(reply -> reply.getError() + " \"" + reply.getValue().toStringUtf8())
-                                .orElse("") + '"');
+                        + read.result()
+                                .map(reply -> reply.getError() + " \""
+                                        + reply.getValue().toStringUtf8())
+                                .orElse("")
+                        + '"');
         n1.applyNext(1);
         n1.expect(
                 read.result().isEmpty(),
@@ -326,9 +329,8 @@ final class Lab2ReadTests {
                 read.result().isPresent() ? Property.LINEARIZABILITY : Property.LIVENESS,
                 "A read with read index 3 must return \"3\" as soon as index 3 is applied, but "
                         + read.result()
-                                .map(reply ->
-                                        "it returned " + reply.getError() + " \"" + reply.getValue().toStringUtf8()
-                                                + '"')
+                                .map(reply -> "it returned " + reply.getError() + " \""
+                                        + reply.getValue().toStringUtf8() + '"')
                                 .orElse("there was no reply"));
         n1.expect(
                 another.result().isPresent(),

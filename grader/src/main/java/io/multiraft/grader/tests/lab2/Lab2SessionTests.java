@@ -208,8 +208,7 @@ final class Lab2SessionTests {
                 expected.append(token);
             }
         }
-        expectValue(
-                cluster, leader, "k", expected.toString(), "each append was sent twice and must take effect once");
+        expectValue(cluster, leader, "k", expected.toString(), "each append was sent twice and must take effect once");
     }
 
     @Graded(step = "2B", points = 3, title = "a very late duplicate has no effect", runs = 2)

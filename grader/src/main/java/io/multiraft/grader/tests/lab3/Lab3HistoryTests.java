@@ -262,8 +262,8 @@ final class Lab3HistoryTests {
             if (server.latest().version() != (joined ? 1 : 0)) {
                 throw new Violation(
                         Property.CONFIG_HISTORY,
-                        "A refused command must create no version, so the latest version must be " + (joined ? 1
-                                : 0) + ", but it is "
+                        "A refused command must create no version, so the latest version must be " + (joined ? 1 : 0)
+                                + ", but it is "
                                 + server.latest().version() + ".");
             }
             ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));

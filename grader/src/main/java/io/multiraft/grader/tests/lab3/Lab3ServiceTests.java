@@ -315,8 +315,10 @@ final class Lab3ServiceTests {
             cluster.expect(
                     reply.isPresent() && reply.get().getError() == ErrorCode.REFUSED,
                     Property.EXACTLY_ONCE,
-                    (copy == 0 ? "A Join of a group that has already joined must be refused"
-                            : "A Join that was refused must be refused in all later attempts") + ", but the reply was "
+                    (copy == 0
+                                    ? "A Join of a group that has already joined must be refused"
+                                    : "A Join that was refused must be refused in all later attempts")
+                            + ", but the reply was "
                             + reply.map(FieldText::of).orElse("missing"));
             if (copy == 0) {
                 client.change(ConfigCommands.leave(List.of(2L)));
@@ -346,8 +348,7 @@ final class Lab3ServiceTests {
             cluster.expect(
                     pending.stream().allMatch(each -> each.result().orElse(null) instanceof ConfigResult.Changed),
                     Property.LINEARIZABILITY,
-                    "Ten concurrent commands for different groups must all succeed, but the results were "
-                            + pending);
+                    "Ten concurrent commands for different groups must all succeed, but the results were " + pending);
             Config latest = clients.get(0).latest();
             cluster.expect(
                     latest.groups().size() == (round == 1 ? 0 : 10),

@@ -139,8 +139,8 @@ final class Lab4CrashTests {
         cluster.healNetwork();
         StoreClient other = cluster.client();
         cluster.append(other, key);
-        cluster.expectAllWrites(other, "each write must take effect once, even if it is retried after its bucket"
-                + " has moved");
+        cluster.expectAllWrites(
+                other, "each write must take effect once, even if it is retried after its bucket" + " has moved");
         checkRejectedCommandCanBeRetried(cluster, 6);
         checkOlderSessionsDoNotReplaceNewerOnes(cluster, 7, 8);
         cluster.expectAllWrites(other, "duplicate commands must not change anything");
@@ -165,8 +165,9 @@ final class Lab4CrashTests {
                 () -> "Group 2 rejected a command while it did not own bucket " + bucket
                         + ", and replied OK to it when it owned the bucket. So it must"
                         + " have executed the command, but this write was executed by "
-                        + cluster.groupThatWrote(key, "again;").map(gid -> "the store of group "
-                        + gid).orElse("no group's store"));
+                        + cluster.groupThatWrote(key, "again;")
+                                .map(gid -> "the store of group " + gid)
+                                .orElse("no group's store"));
     }
 
     /**

@@ -24,14 +24,12 @@ class ConfigHistoryCheckerTest {
         checker.recordServerConfig("n2", new Config(1, List.of(1L, 1L, 2L), GROUPS));
         checker.recordServerConfig("n1", new Config(1, List.of(1L, 1L, 2L), GROUPS));
         assertThatThrownBy(() -> checker.recordServerConfig("n3", new Config(1, List.of(1L, 2L, 2L), GROUPS)))
-                .hasMessage(
-                        "Version 1 is not the same everywhere."
-                                + " In the state of n2, bucket 1 belongs to group 1. Later, in the state"
-                                + " of n3, bucket 1 belongs to group 2.");
+                .hasMessage("Version 1 is not the same everywhere."
+                        + " In the state of n2, bucket 1 belongs to group 1. Later, in the state"
+                        + " of n3, bucket 1 belongs to group 2.");
         assertThatThrownBy(() -> checker.recordServerConfig("n3", new Config(0, List.of(1L, 2L, 2L), GROUPS)))
-                .hasMessageStartingWith(
-                        "Version 0 is not the same everywhere."
-                                + " In the initial configuration, bucket 0 belongs to no group.");
+                .hasMessageStartingWith("Version 0 is not the same everywhere."
+                        + " In the initial configuration, bucket 0 belongs to no group.");
     }
 
     @Test

@@ -55,7 +55,7 @@ class FollowerLogOracleTest {
                 .hasMessage(
                         "n1 accepts an AppendEntries of n2, the leader of term 3, with prevLogIndex 2 and prevLogTerm"
                                 + " 2. But the term that it last sent or confirmed for this index is 1."
-                        + " AppendEntries 2: reply false if the terms"
+                                + " AppendEntries 2: reply false if the terms"
                                 + " differ (§5.3).");
     }
 

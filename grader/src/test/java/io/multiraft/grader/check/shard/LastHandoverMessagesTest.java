@@ -15,12 +15,12 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import org.junit.jupiter.api.Test;
 
-class TransferLogTest {
+class LastHandoverMessagesTest {
     private static final Address OLD_OWNER = new Address("g2-1");
     private static final Address NEW_OWNER = new Address("g1-1");
 
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
-    private final TransferLog log = new TransferLog();
+    private final LastHandoverMessages log = new LastHandoverMessages();
 
     private static BucketState waitingFor(int bucket) {
         return BucketState.newBuilder()

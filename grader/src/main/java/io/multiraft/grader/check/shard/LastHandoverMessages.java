@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Remembers the last request and the last reply of each bucket transfer, to explain why a group waits for a bucket. */
-public final class TransferLog implements Observer {
+public final class LastHandoverMessages implements Observer {
 
     /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
     private record Transfer(int bucket, long version) {}
@@ -60,7 +60,8 @@ public final class TransferLog implements Observer {
     public String explainDelay(BucketState bucket) {
         Messages messages = transfers.get(new Transfer(bucket.getBucket(), bucket.getFromVersion()));
         if (messages == null || messages.lastRequest == null) {
-            return "nobody has asked group " + bucket.getFromGid() + " for this version, and that group has not pushed it either";
+            return "nobody has asked group " + bucket.getFromGid()
+                    + " for this version, and that group has not pushed it either";
         }
         Message request = messages.lastRequest;
         String lastRequestText =
