@@ -127,9 +127,9 @@ final class Values {
         }
     }
 
-    /** The elements in an order that is the same in all processes. */
+    /** The elements in an order that is the same in all processes. An order that a test has chosen is kept. */
     private static Collection<?> inOrder(Set<?> set) {
-        return set instanceof TreeSet ? set : new TreeSet<>(set);
+        return set instanceof TreeSet || set instanceof LinkedHashSet ? set : new TreeSet<>(set);
     }
 
     // ---- reading --------------------------------------------------------------------------------------------------
