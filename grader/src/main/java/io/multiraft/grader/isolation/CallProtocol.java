@@ -51,13 +51,14 @@ final class CallProtocol {
      * Writes that a method has thrown.
      *
      * @param received the last exception that the other side has thrown; null if there is none
+     * @param withFrames whether to write the stack trace; no digest covers it, so a repeated server must not get it
      */
-    static void writeThrow(MessageWriter out, Throwable thrown, Throwable received) {
+    static void writeThrow(MessageWriter out, Throwable thrown, Throwable received, boolean withFrames) {
         if (thrown == received) {
             out.writeNumber(RETHROW);
         } else {
             out.writeNumber(THROW);
-            Exceptions.write(out, thrown);
+            Exceptions.write(out, thrown, withFrames);
         }
     }
 }

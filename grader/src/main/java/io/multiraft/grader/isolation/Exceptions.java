@@ -21,16 +21,16 @@ final class Exceptions {
 
     private Exceptions() {}
 
-    static void write(MessageWriter out, Throwable thrown) {
-        write(out, thrown, 0);
+    static void write(MessageWriter out, Throwable thrown, boolean withFrames) {
+        write(out, thrown, withFrames, 0);
     }
 
-    private static void write(MessageWriter out, Throwable thrown, int depth) {
+    private static void write(MessageWriter out, Throwable thrown, boolean withFrames, int depth) {
         out.writeText(knownType(thrown.getClass()).getName());
         out.writeText(shortened(messageOf(thrown)));
         List<StackTraceElement> frames = Arrays.stream(thrown.getStackTrace())
                 .filter(frame -> CodeUnderTest.innermostFrame(List.of(frame)).isPresent())
-                .limit(MAX_FRAMES)
+                .limit(withFrames ? MAX_FRAMES : 0)
                 .toList();
         out.writeNumber(frames.size());
         for (StackTraceElement frame : frames) {
@@ -42,7 +42,7 @@ final class Exceptions {
         Throwable cause = depth == MAX_CAUSES ? null : thrown.getCause();
         out.writeNumber(cause == null ? 0 : 1);
         if (cause != null) {
-            write(out, cause, depth + 1);
+            write(out, cause, withFrames, depth + 1);
         }
     }
 

@@ -69,7 +69,7 @@ final class RecordingEndpoint extends Endpoint {
         try {
             return other.execute(target, method, passed);
         } catch (Throwable e) {
-            CallProtocol.writeThrow(recording.out(), e, other.received);
+            CallProtocol.writeThrow(recording.out(), e, other.received, true);
             recording.endMessage();
             received = e;
             throw e;

@@ -96,7 +96,7 @@ abstract class ReplayingEndpoint extends Endpoint {
             throw e;
         } catch (Throwable e) {
             thrown = e;
-            CallProtocol.writeThrow(out, e, received);
+            CallProtocol.writeThrow(out, e, received, false);
         }
         send();
     }

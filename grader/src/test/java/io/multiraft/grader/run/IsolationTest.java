@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.harness.StoreWrapper;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.isolation.RecordedSubmission;
 import io.multiraft.grader.isolation.RepeatedIncarnation;
@@ -21,8 +22,10 @@ import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.service.Application;
+import io.multiraft.service.StateReader;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -33,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -153,6 +157,33 @@ class IsolationTest {
                 .isFalse();
     }
 
+    /** No digest covers stack traces, so they could carry information from the recording into the repetition. */
+    @Test
+    void theInputOfARepeatedServerContainsNoStackTraces() {
+        RuntimeException exception = new IllegalStateException("the message");
+        exception.setStackTrace(new StackTraceElement[] {
+            new StackTraceElement("io.multiraft.lab2.Store", "sharedState", "Store.java", 1)
+        });
+        KvStoreFactory store = limits -> new StoreWrapper(null) {
+            @Override
+            public void stateReplaced(StateReader state) {
+                throw exception;
+            }
+        };
+        TestCase test = test("eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders");
+        RunRequest request = request(test, reference(test));
+        Implementations reference = new Implementations(request.classes());
+        Implementations submission =
+                new Implementations(type -> type == KvStoreFactory.class ? store : reference.factory(type));
+        ReplayedSubmission replayed = replay(record(submission, request).record());
+        new TestRunner(replayed.implementations()).execute(request);
+
+        assertThat(replayed.incarnations())
+                .map(each -> new String(each.input(), StandardCharsets.ISO_8859_1))
+                .anyMatch(input -> input.contains("the message"))
+                .noneMatch(input -> input.contains("sharedState"));
+    }
+
     private static Implementations throwing(RuntimeException exception) {
         RaftFactory factory = (config, stateMachine, listener) -> {
             throw exception;
@@ -257,6 +288,26 @@ class IsolationTest {
         assertThat(replayed.problem())
                 .hasValueSatisfying(
                         problem -> assertThat(problem).contains("not of the type java.util.List<java.lang.Long>"));
+    }
+
+    @Test
+    void aSetKeepsTheOrderThatATestHasChosen() {
+        ConfigFactory factory = new ConfigFactory() {
+            @Override
+            public Rebalancer rebalancer() {
+                return (buckets, gids) -> List.copyOf(gids);
+            }
+
+            @Override
+            public Application<ConfigCommand> create(int nBuckets) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        RecordedSubmission recording = new RecordedSubmission(
+                new Implementations(type -> factory), new DataOutputStream(new ByteArrayOutputStream()));
+        Rebalancer rebalancer = recording.implementations().config().rebalancer();
+        assertThat(rebalancer.rebalance(List.of(), new LinkedHashSet<>(List.of(3L, 1L, 2L))))
+                .containsExactly(3L, 1L, 2L);
     }
 
     @Test
