@@ -9,6 +9,7 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.Address;
+import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -404,6 +405,19 @@ public class ServerGroup extends SystemUnderTest {
         return members.stream()
                 .mapToLong(member -> simulation.node(member).currentImage().sizeBytes("data"))
                 .sum();
+    }
+
+    /**
+     * Bytes that Raft stores on a server, in all keyspaces but {@code data}. Outside of the keyspace {@code raft}, the size of
+     * one snapshot is not counted, because a server may keep the chunks that it has received.
+     */
+    public long raftBytesInAllKeyspaces(int node) {
+        Image image = simulation.node(address(node)).currentImage();
+        long elsewhere = image.toMap().keySet().stream()
+                .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
+                .mapToLong(image::sizeBytes)
+                .sum();
+        return raftStateBytes(node) + Math.max(0, elsewhere - image.sizeBytes("data"));
     }
 
     /** Size of the {@code raft} keyspace in the server's storage, in bytes. */
