@@ -16,7 +16,9 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
@@ -93,12 +95,17 @@ public final class BytecodeScanner {
         for (Path file : FileAccess.filesIn(folder)) {
             if (file.toString().endsWith(".class")) {
                 ClassNode type = new ClassNode();
-                new ClassReader(FileAccess.readBytes(file)).accept(type, ClassReader.SKIP_FRAMES);
+                new ClassReader(FileAccess.readBytes(file)).accept(type, 0);
                 classes.add(type);
             }
         }
         classes.removeIf(each -> !each.name.startsWith(prefix));
-        return scan(classes);
+        try {
+            return scan(classes);
+        } catch (StackOverflowError e) {
+            return new Findings(
+                    List.of("its types or calls are nested too deeply to be examined"), List.of(), List.of());
+        }
     }
 
     private static Findings scan(List<ClassNode> classes) {
@@ -133,6 +140,9 @@ public final class BytecodeScanner {
             if (method.name.equals("finalize") && method.desc.equals("()V")) {
                 report(Restriction.GARBAGE_COLLECTOR, type.sourceFile + " declares the method finalize");
             }
+            if ((type.access & Opcodes.ACC_INTERFACE) != 0 && (method.access & Opcodes.ACC_STATIC) == 0) {
+                checkImplementations(type, method);
+            }
             new MethodScanner(type, method).scan();
         }
         Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
@@ -140,6 +150,14 @@ public final class BytecodeScanner {
                 .forEach(supertype -> NodeApi.restrictionOfSubtype(supertype)
                         .ifPresent(restriction -> report(
                                 restriction, type.sourceFile + " declares a subtype of " + displayName(supertype))));
+    }
+
+    /** A class can implement a method of an interface by inheriting a restricted method from a library. */
+    private void checkImplementations(ClassNode type, MethodNode method) {
+        types.libraryImplementations(type.name, method.name, method.desc)
+                .forEach(library -> NodeApi.restrictionOf(library, library, method.name, method.desc)
+                        .ifPresent(restriction ->
+                                report(restriction, type.sourceFile + " uses " + displayName(library, method.name))));
     }
 
     private final class MethodScanner {
@@ -216,9 +234,20 @@ public final class BytecodeScanner {
                 return Optional.empty();
             } else if (name.equals("hashCode") && isIdentityHash(declaring)) {
                 return Optional.of(Restriction.IDENTITY);
+            } else if (declaring.equals("java/util/stream/StreamSupport") && !isLastArgumentFalse()) {
+                return Optional.of(Restriction.THREADS); // this argument says whether the stream is parallel
             }
             boolean isLibraryType = !types.isOwn(owner) && !owner.startsWith("[");
             return NodeApi.restrictionOf(isLibraryType ? owner : declaring, declaring, name, descriptor);
+        }
+
+        private boolean isLastArgumentFalse() {
+            AbstractInsnNode previous = current.getPrevious();
+            // a frame is not skipped: it marks the target of a jump, which can bring another value
+            while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
+                previous = previous.getPrevious();
+            }
+            return current instanceof MethodInsnNode && previous.getOpcode() == Opcodes.ICONST_0;
         }
 
         /** Whether a call of hashCode certainly returns an identity hash code. */

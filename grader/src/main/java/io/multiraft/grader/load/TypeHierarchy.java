@@ -92,7 +92,23 @@ final class TypeHierarchy {
         }
         return supertypes(type)
                 .flatMap(each -> declaringType(each, visible, member, descriptor).stream())
+                .filter(each -> isInherited(each, member, descriptor))
                 .findFirst();
+    }
+
+    /** Subtypes do not inherit the static and private methods of an interface. */
+    private boolean isInherited(String type, String member, String descriptor) {
+        return declaration(type).filter(each -> (each.access & Opcodes.ACC_INTERFACE) != 0).stream()
+                .flatMap(each -> each.methods.stream())
+                .filter(each -> each.name.equals(member) && each.desc.equals(descriptor))
+                .allMatch(each -> (each.access & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE)) == 0);
+    }
+
+    /** The types of the libraries from which classes under test inherit their code for a method of {@code type}. */
+    Stream<String> libraryImplementations(String type, String method, String descriptor) {
+        return ownSubtypes(type).stream()
+                .map(each -> declaringType(each.name, method, descriptor))
+                .filter(each -> !isOwn(each));
     }
 
     /** Interfaces inherit the methods of {@link Object} without extending it. */

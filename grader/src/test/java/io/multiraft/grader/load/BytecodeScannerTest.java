@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,6 +138,17 @@ class BytecodeScannerTest {
     }
 
     @Test
+    void codeThatIsNestedTooDeeplyForTheScannerIsRefused() throws IOException {
+        String calls = IntStream.range(0, 10_000)
+                .mapToObj(i -> "static Runnable m" + i + "() { return m" + (i + 1) % 10_000 + "(); }")
+                .collect(Collectors.joining());
+        assertThat(scan("static final Runnable R = m0();" + calls).forbidden())
+                .singleElement()
+                .asString()
+                .contains("nested too deeply");
+    }
+
+    @Test
     void ordinaryCodeIsAccepted() throws IOException {
         BytecodeScanner.Findings findings = scan("""
                         enum Color { RED, GREEN }
@@ -194,6 +207,13 @@ class BytecodeScannerTest {
                         Object clocks(java.time.Duration d) {
                             return java.time.Instant.ofEpochMilli(5).plus(d).toString() + d.toMillis()
                                     + java.util.concurrent.TimeUnit.MILLISECONDS.toMicros(5);
+                        }
+                        interface Named { List<String> ALL = List.of(); String name(); int hashCode(); }
+                        enum Kind implements Named { ONE }
+                        long count(Iterable<String> names) {
+                            return java.util.stream.StreamSupport.stream(
+                                    names.spliterator(),
+                                    false).count();
                         }
                         BitSet bits = new BitSet();
                         java.math.BigInteger big = java.math.BigInteger.TWO.pow(64);
