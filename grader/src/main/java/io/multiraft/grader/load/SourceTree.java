@@ -116,7 +116,7 @@ public record SourceTree(String name, Path root, String packageName) {
         }
     }
 
-    /** A hash of the names and contents of all source files. */
+    /** A hash of the names and contents of all source files. It is too long to find two sources with the same one. */
     public String hash() {
         Hasher hasher = Hashing.sha256().newHasher();
         for (Path file : files()) {
@@ -124,6 +124,6 @@ public record SourceTree(String name, Path root, String packageName) {
             hasher.putString(root.relativize(file) + "\n" + content.length + "\n", StandardCharsets.UTF_8)
                     .putBytes(content);
         }
-        return hasher.hash().toString().substring(0, 16);
+        return hasher.hash().toString();
     }
 }
