@@ -104,15 +104,22 @@ public final class Grading {
         this.compiler = isolation
                 .map(sandbox -> new LayerCompiler(home, new SubmissionCompiler(sandbox)))
                 .orElseGet(() -> new LayerCompiler(home));
-        this.planner = new TestPlanner(requested, compiler, new LowerLabResults(compiler, this::gradeQuickly));
+        this.planner = new TestPlanner(
+                requested,
+                compiler,
+                new LowerLabResults(compiler, lowerLabSeeds(seeds), isolation.isPresent(), this::gradeQuickly));
         this.seeds = seeds;
         this.jobs = jobs;
         this.progress = progress;
     }
 
+    /** All seeds that students know share one result. Secret seeds are not replaced by known ones. */
+    static RunSeeds lowerLabSeeds(RunSeeds seeds) {
+        return seeds.isSecret() ? seeds : RunSeeds.from(1);
+    }
+
     private GradeReport gradeQuickly(String lab, ImplementationChoice choice) {
-        RunSeeds quickSeeds = seeds.base() == 0 ? seeds : RunSeeds.from(1); // secret seeds must stay secret
-        return new Grading(home, choice, quickSeeds, isolation, jobs, (completed, total, events) -> {})
+        return new Grading(home, choice, lowerLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
                 .grade(new TestCatalogue().select(List.of(lab)), LOWER_LAB_RUNS, true);
     }
 

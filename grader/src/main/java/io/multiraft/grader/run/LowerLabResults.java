@@ -21,7 +21,8 @@ import java.util.function.BiFunction;
 
 /**
  * Decides whether a layer of a lower lab is correct enough to build on, by grading its lab with few runs. The results
- * are stored in the folder of the compiled classes, so a layer is graded again only after its sources have changed.
+ * are stored in the folder of the compiled classes, so a layer is graded again only with other sources, other seeds or
+ * another choice of isolation.
  */
 final class LowerLabResults {
     /** Used instead of the name of a step if a problem concerns all steps of the lab. */
@@ -60,16 +61,23 @@ final class LowerLabResults {
     }
 
     private final LayerCompiler compiler;
+    private final String fileSuffix;
     private final BiFunction<String, ImplementationChoice, GradeReport> quickGrading;
     private final Map<CompiledPackage, LabResult> results = new HashMap<>();
 
     /**
      * Creates an object that has not graded any lab yet.
      *
-     * @param quickGrading a function that grades a lab with few runs
+     * @param quickGrading a function that grades a lab with few runs, these seeds and this choice of isolation
      */
-    LowerLabResults(LayerCompiler compiler, BiFunction<String, ImplementationChoice, GradeReport> quickGrading) {
+    LowerLabResults(
+            LayerCompiler compiler,
+            RunSeeds seeds,
+            boolean isIsolated,
+            BiFunction<String, ImplementationChoice, GradeReport> quickGrading) {
         this.compiler = compiler;
+        // the seed of a test that does not exist identifies the seeds without revealing them
+        this.fileSuffix = "-" + seeds.of("lower labs", 0) + (isIsolated ? "-isolated" : "") + ".json";
         this.quickGrading = quickGrading;
     }
 
@@ -99,7 +107,7 @@ final class LowerLabResults {
     }
 
     private LabResult loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
-        Path file = Path.of(classes.folder()).resolve("verdict-" + layer.label() + ".json");
+        Path file = Path.of(classes.folder()).resolve("verdict-" + layer.label() + fileSuffix);
         if (Files.exists(file)) {
             return Json.read(file, LabResult.class);
         }

@@ -22,6 +22,11 @@ public interface RunSeeds {
         return 0;
     }
 
+    /** Whether students cannot know the seeds. */
+    default boolean isSecret() {
+        return true;
+    }
+
     /** The seeds of several runs, from {@code first} (inclusive) to {@code end} (exclusive). */
     default List<Long> of(TestMethod test, long first, long end) {
         return LongStream.range(first, end)
@@ -38,7 +43,12 @@ public interface RunSeeds {
         return new RunSeeds() {
             @Override
             public long of(String test, long number) {
-                return base >>> 48 == 0 ? GradingSession.seedOf(base, test, number) : secret.of(test, number);
+                return isSecret() ? secret.of(test, number) : GradingSession.seedOf(base, test, number);
+            }
+
+            @Override
+            public boolean isSecret() {
+                return base >>> 48 != 0;
             }
 
             @Override

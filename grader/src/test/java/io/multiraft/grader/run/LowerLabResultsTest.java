@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks when the stored result of a lower lab is used again. */
+class LowerLabResultsTest {
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void gradeWithoutOptions() {
+        FileAccess.write(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/Quorum.java"), "");
+        assertThat(isGraded(1, false)).isTrue();
+    }
+
+    private boolean isGraded(long seed, boolean isIsolated) {
+        AtomicBoolean isGraded = new AtomicBoolean();
+        LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {});
+        RunSeeds seeds = Grading.lowerLabSeeds(RunSeeds.from(seed));
+        LowerLabResults results = new LowerLabResults(compiler, seeds, isIsolated, (lab, choice) -> {
+            isGraded.set(true);
+            return new GradeReport(0, 0, 0, Map.of(), List.of(), List.of());
+        });
+        results.resultOf(Layer.RAFT, "mine");
+        return isGraded.get();
+    }
+
+    @Test
+    void allKnownSeedsShareOneResult() {
+        assertThat(isGraded(2, false)).isFalse();
+    }
+
+    @Test
+    void anIsolatedGradingUsesOnlyResultsOfIsolatedGradings() {
+        assertThat(isGraded(1, true)).isTrue();
+        assertThat(isGraded(1, true)).isFalse();
+    }
+
+    @Test
+    void eachSecretHasItsOwnResult() {
+        assertThat(isGraded(1L << 60, false)).isTrue();
+        assertThat(isGraded(1L << 61, false)).isTrue();
+        assertThat(isGraded(1L << 60, false)).isFalse();
+    }
+}
