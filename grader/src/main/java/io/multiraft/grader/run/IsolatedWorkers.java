@@ -28,10 +28,16 @@ final class IsolatedWorkers implements Workers {
     /** Several times the size of the longest record of an honest submission. */
     private static final long MAX_RECORD_BYTES = 8L << 30;
 
+    /**
+     * Requests of the same kind can share a process. Hidden tests have their own, because code could otherwise remember
+     * them and describe them in the failure of another test.
+     */
+    private record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) {}
+
     private final Sandbox sandbox;
     private final List<String> options;
     private final ScanResults scanResults = new ScanResults();
-    private final Map<CompiledLayers, Deque<SubmissionProcess>> idle = new HashMap<>();
+    private final Map<ProcessKind, Deque<SubmissionProcess>> idle = new HashMap<>();
     private final IncarnationVerifier verifier;
 
     /**
@@ -51,7 +57,8 @@ final class IsolatedWorkers implements Workers {
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
         }
-        SubmissionProcess process = takeProcess(request.classes());
+        ProcessKind kind = new ProcessKind(request.classes(), request.test().hidden());
+        SubmissionProcess process = takeProcess(kind);
         SubmissionRecord record = new SubmissionRecord(process);
         process.send(Json.toSingleLine(request).getBytes(StandardCharsets.UTF_8));
         process.flush();
@@ -60,7 +67,7 @@ final class IsolatedWorkers implements Workers {
         RunOutcome outcome = record.complete(judged, submission.problem());
         process.requestCompleted();
         if (record.isComplete()) {
-            returnProcess(request.classes(), process);
+            returnProcess(kind, process);
         } else {
             process.close();
         }
@@ -90,19 +97,19 @@ final class IsolatedWorkers implements Workers {
         return verifier.confirm(test.method(), outcome);
     }
 
-    private SubmissionProcess takeProcess(CompiledLayers classes) {
+    private SubmissionProcess takeProcess(ProcessKind kind) {
         synchronized (idle) {
-            Deque<SubmissionProcess> processes = idle.get(classes);
+            Deque<SubmissionProcess> processes = idle.get(kind);
             if (processes != null && !processes.isEmpty()) {
                 return processes.pop();
             }
         }
-        return new SubmissionProcess(sandbox, SubmissionWorker.RECORD, classes, options);
+        return new SubmissionProcess(sandbox, SubmissionWorker.RECORD, kind.classes(), options);
     }
 
-    private void returnProcess(CompiledLayers classes, SubmissionProcess process) {
+    private void returnProcess(ProcessKind kind, SubmissionProcess process) {
         synchronized (idle) {
-            idle.computeIfAbsent(classes, key -> new ArrayDeque<>()).push(process);
+            idle.computeIfAbsent(kind, key -> new ArrayDeque<>()).push(process);
         }
     }
 

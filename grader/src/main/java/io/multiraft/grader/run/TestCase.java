@@ -101,9 +101,9 @@ public record TestCase(
                 lab, step, name, title, className, trialClass, newPoints, runs, hasRandomRuns, requiredCoverage, order);
     }
 
-    /** Whether this test is kept from students. Such tests are in a package of their own. */
+    /** Whether this test is kept from students. */
     public boolean hidden() {
-        return className.contains(".tests.hidden.");
+        return method().hidden();
     }
 
     /** Section of the handout about the test's step. */

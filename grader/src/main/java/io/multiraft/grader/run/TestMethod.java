@@ -8,4 +8,9 @@ package io.multiraft.grader.run;
  * @param name name of the method
  * @param trialClass class of the method's parameter, which stands for one run (a trial)
  */
-public record TestMethod(String className, String name, String trialClass) {}
+public record TestMethod(String className, String name, String trialClass) {
+    /** Whether the test is kept from students. Such tests are in a package of their own. */
+    boolean hidden() {
+        return className.contains(".tests.hidden.");
+    }
+}

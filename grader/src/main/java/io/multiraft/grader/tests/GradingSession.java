@@ -24,6 +24,7 @@ public final class GradingSession {
     private long currentSeed;
     private Schedule givenSchedule;
     private RunRecorder recorder;
+    private boolean isInIde;
 
     /** A session for the code under test. */
     public GradingSession(Implementations implementations, long baseSeed) {
@@ -36,6 +37,7 @@ public final class GradingSession {
         GradingSession session = CURRENT.get();
         if (session == null) {
             session = new GradingSession(Implementations.fromSystemProperties(), Long.getLong("lab.seed", 1L));
+            session.isInIde = true;
             Long run = Long.getLong("lab.run");
             if (run != null) {
                 session.limitToSeed(run);
@@ -102,6 +104,10 @@ public final class GradingSession {
     /** Metrics over all runs of this session. */
     public RunMetrics metrics() {
         return metrics;
+    }
+
+    boolean isInIde() {
+        return isInIde;
     }
 
     Implementations implementations() {

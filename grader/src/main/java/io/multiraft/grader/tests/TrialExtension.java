@@ -41,7 +41,11 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             try {
                 ReflectionSupport.invokeMethod(method, test, newTrial(method, seed));
             } catch (RuntimeException | AssertionError e) {
-                e.addSuppressed(new FailedRun(method.getName(), seed)); // shown in an IDE, where there is no report
+                // An IDE has no report. Elsewhere, the seed may be secret, and code can keep an exception that it
+                // threw.
+                if (session.isInIde()) {
+                    e.addSuppressed(new FailedRun(method.getName(), seed));
+                }
                 throw e;
             } finally {
                 session.metrics().endRun();
