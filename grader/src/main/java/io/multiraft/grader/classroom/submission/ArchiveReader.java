@@ -6,9 +6,11 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Enumeration;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -26,6 +28,12 @@ final class ArchiveReader {
     /** Memory for unpacking. A few bytes at the start of an archive can demand gigabytes. */
     private static final int MAX_MEMORY_KIB = 100_000;
 
+    /** The headers of a tar entry, which include its name, are kept in memory. */
+    private static final long MAX_HEADER_BYTES = 1_000_000;
+
+    /** Entries can share their data or headers, so that even a small archive can take hours. */
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
+
     private ArchiveReader() {}
 
     /** Whether {@code file} is named like an archive, even of a format that cannot be read. */
@@ -38,11 +46,17 @@ final class ArchiveReader {
      * archive, not by its name.
      */
     static void read(Path archive, SourceFiles sources) throws RejectedSubmissionException {
+        read(archive, sources, TIME_LIMIT);
+    }
+
+    /** Does the same with another time limit. */
+    static void read(Path archive, SourceFiles sources, Duration timeLimit) throws RejectedSubmissionException {
+        long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
         try (InputStream file = new BufferedInputStream(Files.newInputStream(archive))) {
             if (startsWithZipMagic(file)) {
-                readZip(archive, sources);
+                readZip(archive, sources, deadlineNanos);
             } else {
-                readTar(file, sources);
+                readTar(file, sources, deadlineNanos);
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new RejectedSubmissionException(
@@ -63,12 +77,13 @@ final class ArchiveReader {
      * File names are decoded as ISO 8859-1 unless the archive says that they are UTF-8: this never fails, and names of
      * Java files are usually ASCII.
      */
-    private static void readZip(Path archive, SourceFiles sources) throws IOException, RejectedSubmissionException {
+    private static void readZip(Path archive, SourceFiles sources, long deadlineNanos)
+            throws IOException, RejectedSubmissionException {
         try (ZipFile zip = new ZipFile(archive.toFile(), StandardCharsets.ISO_8859_1)) {
             int entries = 0;
             for (Enumeration<? extends ZipEntry> all = zip.entries(); all.hasMoreElements(); ) {
                 ZipEntry entry = all.nextElement();
-                checkNumberOfEntries(++entries);
+                checkLimits(++entries, deadlineNanos);
                 if (!entry.isDirectory()) {
                     try (InputStream content = zip.getInputStream(entry)) {
                         sources.add(entry.getName(), content);
@@ -79,20 +94,28 @@ final class ArchiveReader {
     }
 
     /** Adds the source files in the tar archive {@code stream}, which may be compressed, to {@code sources}. */
-    static void readTar(InputStream stream, SourceFiles sources) throws IOException, RejectedSubmissionException {
-        InputStream unpacked = new BufferedInputStream(new LimitedInputStream(decompressed(stream)));
+    static void readTar(InputStream stream, SourceFiles sources, long deadlineNanos)
+            throws IOException, RejectedSubmissionException {
+        LimitedInputStream limited = new LimitedInputStream(decompressed(stream));
+        InputStream unpacked = new BufferedInputStream(limited);
         if (!isTar(unpacked)) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the file is no archive of a supported format; use zip, tar or tar.gz");
         }
-        try (TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, "UTF-8")) {
-            int entries = 0;
-            for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-                checkNumberOfEntries(++entries);
-                if (entry.isFile() && !entry.isLink() && !entry.isSymbolicLink()) {
-                    sources.add(entry.getName(), tar);
-                }
+        TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, "UTF-8"); // the caller closes the stream
+        int entries = 0;
+        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            checkLimits(++entries, deadlineNanos);
+            if (entry.isSparse()) { // its holes do not count as unpacked bytes
+                throw new RejectedSubmissionException(
+                        Reason.UNREADABLE, "the archive contains the sparse file " + entry.getName());
             }
+            limited.allow(MAX_UNPACKED_BYTES);
+            if (entry.isFile() && !entry.isLink() && !entry.isSymbolicLink()) {
+                sources.add(entry.getName(), tar);
+            }
+            tar.transferTo(OutputStream.nullOutputStream());
+            limited.allow(MAX_HEADER_BYTES);
         }
     }
 
@@ -112,19 +135,27 @@ final class ArchiveReader {
                 && new String(start, TAR_MAGIC_OFFSET, 5, StandardCharsets.US_ASCII).equals("ustar");
     }
 
-    private static void checkNumberOfEntries(int entries) throws RejectedSubmissionException {
+    private static void checkLimits(int entries, long deadlineNanos) throws RejectedSubmissionException {
         if (entries > MAX_ENTRIES) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the archive contains more than " + MAX_ENTRIES + " files and folders");
+        } else if (System.nanoTime() - deadlineNanos > 0) {
+            throw new RejectedSubmissionException(Reason.UNREADABLE, "reading the archive takes too long");
         }
     }
 
     /** A stream that fails after {@link #MAX_UNPACKED_BYTES}, because small archives can contain very large files. */
     private static final class LimitedInputStream extends FilterInputStream {
-        private long remaining = MAX_UNPACKED_BYTES;
+        private long position;
+        private long limit = MAX_HEADER_BYTES;
 
         LimitedInputStream(InputStream in) {
             super(in);
+        }
+
+        /** Allows at most this many bytes from now on. */
+        void allow(long bytes) {
+            limit = Math.min(position + bytes, MAX_UNPACKED_BYTES);
         }
 
         @Override
@@ -139,9 +170,9 @@ final class ArchiveReader {
         }
 
         private int counted(int result, int bytes) throws IOException {
-            remaining -= Math.max(0, bytes);
-            if (remaining < 0) {
-                throw new IOException("more than " + MAX_UNPACKED_BYTES + " bytes");
+            position += Math.max(0, bytes);
+            if (position > limit) {
+                throw new IOException("more than " + limit + " bytes");
             }
             return result;
         }

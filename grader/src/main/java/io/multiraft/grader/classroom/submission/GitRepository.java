@@ -8,6 +8,7 @@ import io.multiraft.grader.files.FileAccess;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,6 +33,12 @@ final class GitRepository {
 
     /** A small repository can contain billions of empty folders, for which Git produces no output. */
     private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
+
+    /** Overrides {@code .gitattributes}, which can change or hide the committed files, and make Git start GnuPG. */
+    private static final String ATTRIBUTES = "* -export-subst -export-ignore -ident\n";
+
+    /** A few bytes of a pack can describe a file of many gigabytes, which Git would create in memory. */
+    private static final String MAX_ALLOCATION = "256m";
 
     private GitRepository() {}
 
@@ -57,6 +63,7 @@ final class GitRepository {
             try {
                 copyBranches(repository, temporary);
                 FileAccess.write(temporary.resolve("config"), configuration(repository));
+                FileAccess.write(temporary.resolve("info/attributes"), ATTRIBUTES);
                 readArchive(temporary, repository.resolve("objects"), sources, timeLimit);
             } finally {
                 MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
@@ -104,7 +111,8 @@ final class GitRepository {
                 text = new String(stream.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
             }
         }
-        return "[core]\nrepositoryformatversion = 1\nbare = true\n[extensions]\n"
+        // a multi-pack index can name the packs of another repository
+        return "[core]\nrepositoryformatversion = 1\nbare = true\nmultiPackIndex = false\n[extensions]\n"
                 + (SHA_256.matcher(text).find() ? "objectformat = sha256\n" : "")
                 + (Files.exists(repository.resolve("reftable")) ? "refstorage = reftable\n" : "");
     }
@@ -120,22 +128,22 @@ final class GitRepository {
         builder.environment()
                 .put("GIT_CONFIG_GLOBAL", branches.resolve("config").toString());
         builder.environment().put("GIT_CONFIG_NOSYSTEM", "1");
+        builder.environment().put("GIT_NO_REPLACE_OBJECTS", "1");
+        builder.environment().put("GIT_ALLOC_LIMIT", MAX_ALLOCATION);
         Process git = builder.start();
-        AtomicBoolean timedOut = new AtomicBoolean();
+
         CompletableFuture.delayedExecutor(timeLimit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> {
-                    timedOut.set(true);
-                    git.toHandle().destroyForcibly();
-                });
+                .execute(git.toHandle()::destroyForcibly);
         try (InputStream archive = new BufferedInputStream(git.getInputStream())) {
             archive.mark(1);
             if (archive.read() < 0) {
                 throw new IOException("there is no commit");
             }
             archive.reset();
-            ArchiveReader.readTar(archive, sources);
-            if (timedOut.get()) {
-                throw new IOException("Git has reached the time limit, so files may be missing");
+            ArchiveReader.readTar(archive, sources, System.nanoTime() + timeLimit.toNanos());
+            archive.transferTo(OutputStream.nullOutputStream());
+            if (git.onExit().join().exitValue() != 0) {
+                throw new IOException("Git has failed or reached the time limit, so files may be missing");
             }
         } finally {
             git.destroyForcibly();

@@ -18,6 +18,7 @@ final class SourceFiles {
     private static final int MAX_FILES = 5_000;
     private static final int MAX_FILE_BYTES = 2_000_000;
     private static final long MAX_TOTAL_BYTES = 50_000_000;
+    private static final int MAX_PATH_LENGTH = 1_000;
 
     private final SortedMap<String, byte[]> contents = new TreeMap<>();
     private long totalBytes;
@@ -45,6 +46,8 @@ final class SourceFiles {
         } else if (path.indexOf('\0') >= 0) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the archive contains a path that is not valid: " + path.replace('\0', '?'));
+        } else if (path.length() > MAX_PATH_LENGTH) {
+            throw new RejectedSubmissionException(Reason.UNREADABLE, "the path of a source file is too long: " + path);
         }
         byte[] bytes = content.readNBytes(MAX_FILE_BYTES + 1);
         totalBytes += bytes.length;

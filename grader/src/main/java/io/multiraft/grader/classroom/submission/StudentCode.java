@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 public record StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode) {
     private static final String SOURCE_FOLDER = "src/main/java/";
     private static final int MAX_NAME_BYTES = 200;
+
+    /** Each folder takes kilobytes on the disk, but only two bytes of a path. */
+    private static final int MAX_PATH_SEGMENTS = 16;
+
     private static final Pattern PACKAGE =
             Pattern.compile("(?m)^[ \\t]*+package\\s++io\\.multiraft\\.(lab\\d)([\\w.]*)\\s*;");
 
@@ -72,12 +76,14 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     /** Checks that the files can be written to a folder. */
     private static void requireValidNames(SortedMap<String, byte[]> code) throws RejectedSubmissionException {
         for (String path : code.keySet()) {
-            boolean isTooLong = Stream.of(path.split("/"))
-                    .anyMatch(name -> name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES);
+            String[] segments = path.split("/", -1);
+            boolean isTooLong = segments.length > MAX_PATH_SEGMENTS
+                    || Stream.of(segments)
+                            .anyMatch(name -> name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES);
             if (isTooLong || !code.subMap(path + "/", path + "0").isEmpty()) { // 0 is the character after the slash
                 throw new RejectedSubmissionException(
                         Reason.UNREADABLE,
-                        "the name of a source file is too long, or is also that of a folder: " + path);
+                        "the path of a source file is too long, or is also that of a folder: " + path);
             }
         }
     }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import com.google.common.hash.Hashing;
 import io.multiraft.grader.load.Layer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
  */
 public record Submission(String name, Path path) {
     private static final String ARCHIVE_ENDINGS = "(?i)(\\.tar)?\\.[a-z0-9]+$";
+
+    /** File systems allow 255 bytes, and the names of results and exports have an ending. */
+    private static final int MAX_NAME_BYTES = 200;
 
     /**
      * All submissions in {@code folder}, sorted by name. Each folder and each archive is one submission, and so is each
@@ -70,10 +75,19 @@ public record Submission(String name, Path path) {
     /** Returns {@code name}, changed if it is in {@code used}, because two submissions must not share a result. */
     private static String unusedName(String name, Set<String> used) {
         String unused = name;
-        while (!used.add(unused.toLowerCase(Locale.ROOT))) {
+        while (!used.add(shortened(unused).toLowerCase(Locale.ROOT))) {
             unused += "_";
         }
-        return unused;
+        return shortened(unused);
+    }
+
+    /** Replaces the end of a name that is too long by a hash. */
+    private static String shortened(String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        return bytes.length <= MAX_NAME_BYTES
+                ? name
+                : name.substring(0, name.offsetByCodePoints(0, 40)) + "-"
+                        + Hashing.sha256().hashBytes(bytes).toString().substring(0, 16);
     }
 
     private static boolean isRenamed(Path path) {

@@ -27,8 +27,10 @@ final class SubmissionReader {
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a symbolic link");
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
-        } else {
+        } else if (Files.isRegularFile(path)) {
             ArchiveReader.read(path, sources);
+        } else { // reading a named pipe would block forever
+            throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a special file");
         }
         if (sources.isEmpty()) {
             throw new RejectedSubmissionException(Reason.EMPTY, "the submission contains no Java files");

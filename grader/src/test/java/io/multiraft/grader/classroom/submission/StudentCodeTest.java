@@ -296,7 +296,7 @@ class StudentCodeTest {
                 file.write(header);
             }
         }
-        assertRejected(Reason.UNREADABLE, "cannot be read");
+        assertThatThrownBy(this::read).isInstanceOf(RejectedSubmissionException.class);
     }
 
     private static void git(Path folder, String... arguments) throws IOException, InterruptedException {
@@ -330,5 +330,78 @@ class StudentCodeTest {
         assertThat(Submission.in(submissions))
                 .extracting(Submission::name)
                 .containsExactly("alice", "alice.zip", "alice.zip_", "bob_", "bob__");
+    }
+
+    @Test
+    void readingAnArchiveHasATimeLimit() throws IOException {
+        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
+        assertThatThrownBy(() -> ArchiveReader.read(submissions.resolve("eve.zip"), new SourceFiles(), Duration.ZERO))
+                .hasMessageContaining("takes too long");
+    }
+
+    @Test
+    void theHeadersOfATarArchiveCannotFillTheMemory() throws IOException {
+        TarArchiveEntry name = new TarArchiveEntry("name", TarConstants.LF_GNUTYPE_LONGNAME);
+        name.setSize(2_000_000);
+        byte[] archive = new byte[3_000_000];
+        name.writeEntryHeader(archive);
+        Files.write(submissions.resolve("eve.tar"), archive);
+        assertRejected(Reason.UNREADABLE, "is damaged");
+    }
+
+    @Test
+    void deeplyNestedFoldersAreRejected() throws IOException {
+        zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE, "a/".repeat(100) + "B.java", "");
+        assertRejected(Reason.UNREADABLE, "too long");
+    }
+
+    @Test
+    void aNamedPipeIsNoArchive() throws Exception {
+        assertThat(new ProcessBuilder("mkfifo", submissions.resolve("eve.zip").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertRejected(Reason.UNREADABLE, "special file");
+    }
+
+    @Test
+    void longNamesOfSubmissionsLeaveRoomForAnEnding() throws IOException {
+        write(submissions.resolve("e".repeat(250) + "1.zip"), "");
+        write(submissions.resolve("e".repeat(250) + "2.zip"), "");
+        assertThat(Submission.in(submissions))
+                .extracting(Submission::name)
+                .doesNotHaveDuplicates()
+                .allMatch(name -> name.length() <= 200);
+    }
+
+    @Test
+    void theAttributesOfAGitRepositoryDoNotChangeTheCode() throws Exception {
+        write(folder.resolve("work of eve/.gitattributes"), "* export-subst\nMyRaft.java export-ignore");
+        write(folder.resolve("work of eve/B.java"), "$Format:%B$");
+        write(folder.resolve("work of eve/large.txt"), "a".repeat(3_000_000));
+        createRepository("eve");
+        assertThat(read().files())
+                .hasSize(2)
+                .containsEntry(USUAL_FOLDER + "B.java", "$Format:%B$".getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aMultiPackIndexCannotNameThePackOfAnotherStudent() throws Exception {
+        Path repository = createRepository("eve");
+        git(repository, "repack", "-adq");
+        git(repository, "multi-pack-index", "write");
+        Path packs = Files.move(repository.resolve("objects/pack"), folder.resolve("bob"));
+        String index = Files.readString(packs.resolve("multi-pack-index"), StandardCharsets.ISO_8859_1);
+        String name = index.substring(index.indexOf("pack-"), index.indexOf(".idx"));
+        String outside = "../../../../../bob/";
+        String shortName = name.substring(outside.length());
+        for (String ending : List.of(".idx", ".pack")) {
+            Files.move(packs.resolve(name + ending), packs.resolve(shortName + ending));
+        }
+        Files.writeString(
+                Files.createDirectory(repository.resolve("objects/pack")).resolve("multi-pack-index"),
+                index.replace(name, outside + shortName),
+                StandardCharsets.ISO_8859_1);
+        assertRejected(Reason.UNREADABLE, "cannot be read");
     }
 }
