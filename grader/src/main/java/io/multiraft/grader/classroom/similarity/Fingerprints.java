@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.lang.model.SourceVersion;
 
 /**
@@ -25,6 +27,9 @@ final class Fingerprints {
 
     /** Copied passages of at least this many tokens are always found. */
     static final int GUARANTEED_MATCH_LENGTH = TOKENS_PER_SEQUENCE + SEQUENCES_PER_WINDOW - 1;
+
+    /** A pair of backslashes, which begins no escape, or a Unicode escape (JLS 3.3). */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u++(\\p{XDigit}{4}))");
 
     private final Map<Long, Place> places = new HashMap<>();
 
@@ -64,7 +69,7 @@ final class Fingerprints {
         List<Token> normalized = new ArrayList<>();
         boolean isInImport = false;
         String before = "";
-        for (Token token : JavaTokens.of(source)) {
+        for (Token token : JavaTokens.of(decoded(source))) {
             String text = token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");
@@ -75,6 +80,16 @@ final class Fingerprints {
             before = text;
         }
         return normalized;
+    }
+
+    /** The text as the compiler reads it. Otherwise, unusual line ends could make all code look like one comment. */
+    private static String decoded(String source) {
+        return ESCAPE.matcher(source)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null
+                                ? escape.group()
+                                : Character.toString(Integer.parseInt(escape.group(1), 16))))
+                .replaceAll("\r\n?", "\n");
     }
 
     private static String normalized(Token token) {

@@ -7,6 +7,8 @@ import io.multiraft.grader.classroom.similarity.Fingerprints.Place;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.sim.UntrustedText;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,8 +45,10 @@ public record SimilarityReport(List<SimilarPair> pairs, List<String> tooShort) {
             Fingerprints fingerprints = new Fingerprints();
             Path folder = studentPackage(results.sources(lab).resolve(name), module, lab);
             javaFiles(folder)
-                    .forEach(file ->
-                            fingerprints.add(folder.relativize(file).toString(), FileAccess.read(file), skeleton));
+                    .forEach(file -> fingerprints.add(
+                            UntrustedText.printable(folder.relativize(file).toString()),
+                            new String(FileAccess.readBytes(file), StandardCharsets.UTF_8),
+                            skeleton));
             if (fingerprints.places().size() < MIN_FINGERPRINTS) {
                 tooShort.add(name);
             } else {

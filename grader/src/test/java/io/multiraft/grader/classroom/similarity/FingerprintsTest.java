@@ -49,4 +49,11 @@ class FingerprintsTest {
     void codeOfTheSkeletonDoesNotCount() {
         assertThat(fingerprints(COPY, Fingerprints.allHashes(ORIGINAL))).isEmpty();
     }
+
+    @Test
+    void unusualLineEndsDoNotHideACopy() {
+        assertThat(fingerprints(COPY.replace("\n", "\r"), Set.of()))
+                .isEqualTo(fingerprints(COPY.replace("\n", "\\u000a"), Set.of()))
+                .isEqualTo(fingerprints(ORIGINAL, Set.of()));
+    }
 }
