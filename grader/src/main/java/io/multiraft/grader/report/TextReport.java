@@ -64,7 +64,7 @@ public final class TextReport {
                 .append(layer)
                 .append(": ")
                 .append(implementation));
-        return text.toString();
+        return UntrustedText.printable(text.toString());
     }
 
     private void printWithPoints(String text, long score, long max) {

@@ -8,6 +8,7 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
+import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -239,13 +240,20 @@ final class FailureReporter {
         StringBuilder command = new StringBuilder("./lab replay ")
                 .append(schedule == null ? "--test " + test.name() + " --seed " + seed : relativePath(schedule));
         if (!requested.defaultImplementation().equals("mine")) {
-            command.append(" --impl ").append(requested.defaultImplementation());
+            command.append(" --impl ").append(quoted(requested.defaultImplementation()));
         }
         requested.overrides().entrySet().stream()
-                .map(other -> " --" + other.getKey().label() + " " + other.getValue())
+                .map(other -> " --" + other.getKey().label() + " " + quoted(other.getValue()))
                 .distinct()
                 .forEach(command::append);
         return command.toString();
+    }
+
+    /** The name of a folder as one argument for a shell. A student may have chosen it. */
+    private static String quoted(String folder) {
+        return folder.matches("[\\p{L}\\p{N}_./-]+")
+                ? folder
+                : "'" + UntrustedText.printable(folder).replace("'", "'\\''") + "'";
     }
 
     private String relativePath(Path file) {

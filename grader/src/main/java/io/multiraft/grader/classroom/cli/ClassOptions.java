@@ -6,6 +6,7 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -45,6 +46,8 @@ final class ClassOptions {
         String points = result.score() + "/" + result.max();
         return result.status() == Status.GRADED
                 ? points
-                : points + "  " + result.reason().lines().findFirst().orElse("");
+                : points + "  "
+                        + UntrustedText.printable(
+                                result.reason().lines().findFirst().orElse(""));
     }
 }

@@ -19,7 +19,8 @@ public final class Csv {
      */
     private static String cell(String text) {
         boolean formula = text.matches("(?s)[=+\\-@\\t\\r].*") && !text.matches("-?\\d+(\\.\\d+)?");
-        String safe = formula ? "'" + text : text;
+        // in many countries, spreadsheets begin a new cell after a semicolon
+        String safe = (formula ? "'" + text : text).replaceAll(";(?=\"*+[=+\\-@])", ";'");
         return safe.matches("(?s).*[\",\\r\\n].*") ? '"' + safe.replace("\"", "\"\"") + '"' : safe;
     }
 }

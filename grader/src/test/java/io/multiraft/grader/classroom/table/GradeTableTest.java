@@ -97,4 +97,9 @@ class GradeTableTest {
                 .hasMessageEndingWith("class.toml: there is no rule weight (did you mean weights?)");
         assertThatThrownBy(() -> table("[weights]\nlab1 = = 1")).hasMessageContaining("class.toml:2: ");
     }
+
+    @Test
+    void noFormulaFollowsASemicolon() {
+        assertThat(Csv.line(List.of("a;=1+1; b"))).isEqualTo("a;'=1+1; b\r\n");
+    }
 }
