@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.io.IOException;
@@ -51,13 +52,15 @@ public final class ClassGrading {
      * @param home root of this repository
      * @param tests tests of the lab
      * @param timeLimit time limit for each submission
+     * @param sandbox whether isolated code must run under bubblewrap
      */
-    public ClassGrading(Path home, ResultFolder results, List<TestCase> tests, Duration timeLimit) {
+    public ClassGrading(
+            Path home, ResultFolder results, List<TestCase> tests, Duration timeLimit, Sandbox.Mode sandbox) {
         this.home = home;
         this.results = results;
         this.lab = tests.get(0).lab();
         this.maxPoints = tests.stream().mapToLong(TestCase::points).sum();
-        this.process = new GradingProcess(home, timeLimit);
+        this.process = new GradingProcess(home, timeLimit, sandbox);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.JavaCommand;
 import io.multiraft.grader.run.Json;
+import io.multiraft.grader.run.Sandbox;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,7 @@ final class GradingProcess {
 
     private final Path home;
     private final Duration timeLimit;
+    private final Sandbox.Mode sandbox;
     private volatile boolean shuttingDown;
 
     /**
@@ -44,9 +46,10 @@ final class GradingProcess {
      *
      * @param home root of this repository
      */
-    GradingProcess(Path home, Duration timeLimit) {
+    GradingProcess(Path home, Duration timeLimit, Sandbox.Mode sandbox) {
         this.home = home;
         this.timeLimit = timeLimit;
+        this.sandbox = sandbox;
     }
 
     /** Grades the repository {@code name} in the folder {@code sources}. */
@@ -63,6 +66,7 @@ final class GradingProcess {
                 if (settings.isolated()) {
                     // the limit of this process must be reached first
                     command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
+                    command.addAll(List.of("--sandbox", sandbox.name()));
                 }
                 return run(command, sources, reportFile);
             } finally {

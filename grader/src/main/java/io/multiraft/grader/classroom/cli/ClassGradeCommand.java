@@ -11,6 +11,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,14 +92,14 @@ final class ClassGradeCommand implements Callable<Integer> {
         List<TestCase> tests = ClassOptions.testsOf(lab);
         List<Submission> all = Submission.in(submissions);
         Settings settings = options.settings(lab, GraderVersion.of(tests));
-        options.checkSandbox(settings, spec.commandLine().getErr());
+        Sandbox.Mode sandbox = options.checkSandbox(settings, spec.commandLine().getErr());
         int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;
         ClassGrading.Plan plan = new ClassGrading.Plan(settings, Part.parse(part), threads, acceptsChangedCode);
         total = plan.part().of(all).size();
         printLine("grading " + total
                 + (total == 1 ? " submission" : " submissions, " + Math.min(total, threads) + " at a time"));
         startNanos = System.nanoTime();
-        new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit())
+        new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit(), sandbox)
                 .grade(all, plan, this::handleResult);
         printSummary();
         return submissionsByStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** How a submission is graded. */
@@ -105,17 +106,20 @@ final class ClassGradingOptions {
     }
 
     /**
-     * Prints a warning if isolated code is going to run without a sandbox.
+     * Prints a warning if isolated code is going to run without a sandbox. Returns the mode for all submissions: a
+     * sandbox that works now is required, because nobody would see a later warning.
      *
      * @throws IllegalArgumentException if a sandbox is required, but would not be used
      */
-    void checkSandbox(Settings settings, PrintWriter err) {
+    Sandbox.Mode checkSandbox(Settings settings, PrintWriter err) {
         if (settings.isolated()) {
-            Sandbox.create(requiresSandbox ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
-                    .warning()
-                    .ifPresent(warning -> err.println("lab: " + warning));
+            Optional<String> warning = Sandbox.create(requiresSandbox ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
+                    .warning();
+            warning.ifPresent(text -> err.println("lab: " + text));
+            return warning.isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO;
         } else if (requiresSandbox) {
             throw new IllegalArgumentException("--require-sandbox needs --isolated");
         }
+        return Sandbox.Mode.OFF;
     }
 }

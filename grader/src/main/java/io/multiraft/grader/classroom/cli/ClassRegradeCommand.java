@@ -10,6 +10,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.course.Names;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import java.io.PrintWriter;
 import java.util.List;
@@ -60,8 +61,9 @@ final class ClassRegradeCommand implements Callable<Integer> {
                         + chosenLab + Names.suggestion(submission, results.submissionNames(chosenLab).stream())));
         Settings settings = gradingOptions.settings(
                 new Settings(earlier.seed(), earlier.isolated(), earlier.schedules(), GraderVersion.of(tests)));
-        gradingOptions.checkSandbox(settings, spec.commandLine().getErr());
-        SubmissionResult result = new ClassGrading(LabHome.path(), results, tests, gradingOptions.timeLimit())
+        Sandbox.Mode sandbox =
+                gradingOptions.checkSandbox(settings, spec.commandLine().getErr());
+        SubmissionResult result = new ClassGrading(LabHome.path(), results, tests, gradingOptions.timeLimit(), sandbox)
                 .regrade(submission, why, settings);
         PrintWriter out = spec.commandLine().getOut();
         out.println("before  " + ClassOptions.describe(result.earlier().get(0)));
