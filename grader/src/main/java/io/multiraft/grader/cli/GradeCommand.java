@@ -118,13 +118,16 @@ final class GradeCommand implements Callable<Integer> {
                             + " min. Use --time-limit to allow more time.");
             return ExitCode.FAILURE;
         }
+        if (sandbox.isEmpty()) { // ./lab replay would run the code of this failure without isolation
+            savedProgress.recordFailure(report.get(), layers.choice());
+        }
         return publish(report.get(), (System.nanoTime() - startNanos) / 1e9, savedProgress);
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
     private int publish(GradeReport report, double seconds, ProgressFile savedProgress) {
         new TextReport(spec.commandLine().getOut(), LabHome.path(), coverage).print(report, seconds);
-        savedProgress.recordFailure(report, layers.choice());
+
         if (schedules == null) { // with fewer schedules, a passed test says less
             savedProgress.recordResults(report);
         }
