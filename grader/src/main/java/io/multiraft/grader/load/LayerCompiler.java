@@ -49,6 +49,9 @@ public final class LayerCompiler {
     private static final String COMPLETE_MARKER = "complete";
     private static final String REFERENCE = "reference";
 
+    /** Far more than any step has. A report lists them, and no time limit applies while it is printed. */
+    private static final int MAX_OPEN_METHODS = 100;
+
     /** Compiles sources into an empty folder. */
     @FunctionalInterface
     public interface Compilation {
@@ -132,6 +135,7 @@ public final class LayerCompiler {
                 .distinct()
                 .flatMap(tree -> SourceMethods.openMethods(tree).stream())
                 .filter(method -> method.step().equals(step))
+                .limit(MAX_OPEN_METHODS)
                 .toList();
     }
 

@@ -103,8 +103,8 @@ public record SourceTree(String name, Path root, String packageName) {
         if (bytes > MAX_BYTES) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
-                    "the source files in " + folder() + " have " + (bytes >> 20) + " MB; at most " + (MAX_BYTES >> 20)
-                            + " MB are allowed");
+                    "the source files in " + repository().relativize(folder()) + " have " + (bytes >> 20)
+                            + " MB; at most " + (MAX_BYTES >> 20) + " MB are allowed");
         }
     }
 

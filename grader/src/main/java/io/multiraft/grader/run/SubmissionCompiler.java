@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
 final class SubmissionCompiler implements LayerCompiler.Compilation {
     private static final int MAX_SECONDS = 300;
     private static final int MAX_ERROR_BYTES = 1 << 20;
+    private static final long MAX_CLASS_BYTES = 16 << 20;
     private static final List<String> OPTIONS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
@@ -59,10 +62,27 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
         process.getOutputStream().close();
         CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
         String errors = new String(process.getInputStream().readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
+        process.getInputStream().transferTo(OutputStream.nullOutputStream()); // a full pipe would block the compiler
         if (exitCode(process) != 0) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
-                    errors.isEmpty() ? "the compiler needs too much time or memory for this code" : errors);
+                    errors.isEmpty()
+                            ? "the compiler needs too much time or memory for this code"
+                            : errors.replace(target.toAbsolutePath() + File.separator, ""));
+        }
+        requireSmall(target);
+    }
+
+    /** Each class has its own copy of the constants that it uses, so that small sources can fill the cache. */
+    private static void requireSmall(Path classes) {
+        long bytes = FileAccess.filesIn(classes).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        if (bytes > MAX_CLASS_BYTES) {
+            throw new ImplementationException(
+                    ImplementationException.Kind.CODE,
+                    "the compiled classes have " + (bytes >> 20) + " MB; at most " + (MAX_CLASS_BYTES >> 20)
+                            + " MB are allowed");
         }
     }
 

@@ -94,4 +94,37 @@ class IsolatedGradingTest {
         assertThat(result.exitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(result.err()).contains("has 5 bytes, but a secret needs at least 16");
     }
+
+    private LabCommand gradeWith(String name, Map<String, String> header, String section, String code)
+            throws IOException {
+        Path repository = folder.resolve(name);
+        new HostileSubmission(name, header, Map.of(section, code)).writeTo(repository, folder);
+        return LabCommand.run(
+                "grade", TESTS.get(0), "--impl", repository.toString(), "--isolated", "--brief", "--time-limit", "4");
+    }
+
+    @Test
+    void longErrorMessagesDoNotBlockTheCompiler() throws IOException {
+        String code = "class B { void f() {" + "x++;".repeat(100) + " ".repeat(30_000) + "}}";
+        assertThat(gradeWith("eve", Map.of(), "B.java", code).err()).contains("cannot find symbol");
+    }
+
+    @Test
+    void largeClassesAreRefused() throws IOException {
+        String code = "package io.multiraft.lab1; class B { static final String S = \"" + "x".repeat(60_000)
+                + "\"; void f() {" + "new Object() { String s = S; };".repeat(400) + "}}";
+        assertThat(gradeWith("eve", Map.of(), "B.java", code).err()).contains("at most 16 MB are allowed");
+    }
+
+    @Test
+    void longListsOfOpenMethodsAreShortened() throws IOException {
+        LabCommand result = gradeWith("eve", Map.of("base", "skeleton"), "B.java", "// TODO 1A\n".repeat(500));
+        assertThat(result.out().lines().count()).isBetween(100L, 150L);
+    }
+
+    @Test
+    void theReplayCommandQuotesTheFolder() throws IOException {
+        LabCommand result = gradeWith("$(eve)\033", Map.of(), "start", "throw new IllegalStateException();");
+        assertThat(result.out()).contains("'" + folder.resolve("$(eve)")).doesNotContain("\033");
+    }
 }
