@@ -22,7 +22,7 @@ public interface NodeContext {
     /**
      * Runs {@code task} once, in a separate event, after {@code delay}.
      *
-     * @param name name of the timer; replaces a timer of the same name that has not fired yet
+     * @param name at most 1,000 characters; the timer replaces a timer of the same name that has not fired yet
      * @param delay not negative
      */
     void setTimer(String name, Duration delay, Runnable task);

@@ -56,7 +56,7 @@ abstract class Endpoint {
 
     /** Executes a method of an object of this side. */
     final Object execute(int target, int method, Object[] arguments) throws Throwable {
-        if (factories.length == 0 && BoundaryTypes.METHODS.get(method).getDeclaringClass() == Object.class) {
+        if (factories.length == 0 && BoundaryTypes.METHODS.get(method).method().getDeclaringClass() == Object.class) {
             return "an object of the grader"; // the real toString would reveal which test or oracle is calling
         }
         try {

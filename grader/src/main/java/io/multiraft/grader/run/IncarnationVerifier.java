@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
@@ -50,7 +51,7 @@ final class IncarnationVerifier implements AutoCloseable {
 
     private final Sandbox sandbox;
     private final SecureRandom random = new SecureRandom();
-    private final Map<CompiledLayers, List<Task>> waiting = new HashMap<>();
+    private final Map<ProcessKind, List<Task>> waiting = new HashMap<>();
     private final List<Future<?>> running = new ArrayList<>();
     private final Set<TestMethod> failed = ConcurrentHashMap.newKeySet();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -62,7 +63,7 @@ final class IncarnationVerifier implements AutoCloseable {
 
     /** Adds the incarnations of all servers in the runs of {@code request}, which have passed. */
     synchronized void add(RunRequest request, List<IncarnationRecord> incarnations) {
-        List<Task> tasks = waiting.computeIfAbsent(request.classes(), key -> new ArrayList<>());
+        List<Task> tasks = waiting.computeIfAbsent(ProcessKind.of(request), key -> new ArrayList<>());
         for (IncarnationRecord incarnation : incarnations) {
             tasks.add(new Task(request.test(), incarnation));
             waitingBytes += incarnation.input().length;
@@ -74,9 +75,9 @@ final class IncarnationVerifier implements AutoCloseable {
 
     private void startBatches() {
         awaitBatches(); // otherwise a slow process would let the batches fill the memory
-        waiting.forEach((classes, tasks) -> {
+        waiting.forEach((kind, tasks) -> {
             Collections.shuffle(tasks, random);
-            running.add(thread.submit(() -> verifyInBothOrders(classes, tasks)));
+            running.add(thread.submit(() -> verifyInBothOrders(kind.classes(), tasks)));
         });
         waiting.clear();
         waitingBytes = 0;

@@ -32,7 +32,7 @@ final class IsolatedWorkers implements Workers {
      * Requests of the same kind can share a process. Hidden tests have their own, because code could otherwise remember
      * them and describe them in the failure of another test.
      */
-    private record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) {}
+    record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) { static ProcessKind of(RunRequest request) { return new ProcessKind(request.classes(), request.test().hidden()); } }
 
     private final Sandbox sandbox;
     private final List<String> options;
@@ -57,7 +57,7 @@ final class IsolatedWorkers implements Workers {
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
         }
-        ProcessKind kind = new ProcessKind(request.classes(), request.test().hidden());
+        ProcessKind kind = ProcessKind.of(request);
         SubmissionProcess process = takeProcess(kind);
         SubmissionRecord record = new SubmissionRecord(process);
         process.send(Json.toSingleLine(request).getBytes(StandardCharsets.UTF_8));
@@ -153,7 +153,7 @@ final class IsolatedWorkers implements Workers {
                     return readBytes(length, MAX_BLOCK_BYTES);
                 }
             } catch (IOException e) {
-                failure = "the node's code ended its process before the test was over";
+                failure = "the node's code ended its process before the test was over, or exceeded a limit on memory," + " time or processes";
             } catch (RuntimeException e) {
                 failure = "the process with the node's code has sent invalid data";
             }

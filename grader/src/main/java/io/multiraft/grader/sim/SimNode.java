@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 
 /** A simulated node, with its disk, clock and mailbox. */
 public final class SimNode {
+/** Longer than any run, but short enough not to overflow when it is converted. */
+private static final long MAX_DELAY_MICROS = 1L << 50;
+
 
     /** An event for the node to handle; {@code message} is the request or reply that it came from, if any, or null. */
     record MailboxEntry(NodeEvent event, Message message) {
@@ -92,6 +95,7 @@ public final class SimNode {
     private long clockBaseVirtual;
 
     private long clockBaseLocal;
+private long seed;
 
     SimNode(Address address, int number, NodeRuntime.NodeFactory nodeFactory) {
         this.address = address;
@@ -172,13 +176,17 @@ public final class SimNode {
         up = true;
         incarnation++;
         storage = new MemoryStorage(durableImage);
-        port = new NodeRuntime(address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation));
+        this.seed = seed;
+port = new NodeRuntime(address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation));
         clockBaseLocal = 0;
         clockBaseVirtual = now;
         clockPermille = 1000;
     }
 
-    void powerOff(int survivingWritesPermille) {
+    /** Random numbers for a copy of this node that is booted outside of the run. */
+public SimRandom randomForCopy(int copy) { return SimRandom.of(seed, 0x434F5059, number, copy); }
+
+void powerOff(int survivingWritesPermille) {
         up = false;
         paused = false;
         syncing = false;
@@ -310,7 +318,7 @@ public final class SimNode {
 
     /** Converts a delay on the node's clock to virtual time. Rounds up, so that a timer never fires too early. */
     long virtualDelay(long localDelay) {
-        return (localDelay * 1000 + clockPermille - 1) / clockPermille;
+        return (Math.min(localDelay, MAX_DELAY_MICROS) * 1000 + clockPermille - 1) / clockPermille;
     }
 
     @Override

@@ -41,8 +41,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             try {
                 ReflectionSupport.invokeMethod(method, test, newTrial(method, seed));
             } catch (RuntimeException | AssertionError e) {
-                // An IDE has no report. Elsewhere, the seed may be secret, and code can keep an exception that it
-                // threw.
+                // Only an IDE needs the seed here. Elsewhere it may be secret, and the code could read it.
                 if (session.isInIde()) {
                     e.addSuppressed(new FailedRun(method.getName(), seed));
                 }

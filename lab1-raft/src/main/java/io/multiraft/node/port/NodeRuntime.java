@@ -47,7 +47,10 @@ public final class NodeRuntime implements NodePort {
         Node create(Consumer<NodeEffect> report);
     }
 
-    private final Address self;
+    /** Traces and diagrams contain the name each time the timer fires. */
+private static final int MAX_TIMER_NAME_LENGTH = 1_000;
+
+private final Address self;
     private final Node node;
     private final Storage storage;
     private final RandomGenerator random;
@@ -222,7 +225,8 @@ public final class NodeRuntime implements NodePort {
             if (delay.isNegative()) {
                 throw new IllegalArgumentException("the delay of timer " + name + " is negative: " + delay);
             }
-            timers.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(task, "task"));
+            if (name.length() > MAX_TIMER_NAME_LENGTH) { throw new IllegalArgumentException("the name of a timer must have at most " + MAX_TIMER_NAME_LENGTH + " characters"); }
+timers.put(name, Objects.requireNonNull(task, "task"));
             addEffect(new NodeEffect.SetTimer(name, delay.toNanos() / 1_000));
         }
 

@@ -35,6 +35,9 @@ final class RecoveryOracle extends RaftOracle {
     /** After this number of votes and acknowledgements, a server is checked even if none has crashed. */
     private static final int SAMPLING_INTERVAL = 200;
 
+/** A copy receives its request within this time after its boot. */
+private static final long MAX_ARRIVAL_MICROS = 50_000;
+
     private static final RequestVoteReply MISSING_VOTE_REPLY = RequestVoteReply.getDefaultInstance();
     private static final AppendEntriesReply MISSING_APPEND_REPLY = AppendEntriesReply.getDefaultInstance();
 
@@ -165,14 +168,16 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     @SuppressWarnings("unchecked")
-    private static <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
+    private <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
             SimNode node, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
-        NodeRuntime copy = new NodeRuntime(
-                node.address(), node.nodeFactory(), new MemoryStorage(node.durableImage()), SimRandom.of(1));
+        // the random numbers and the time must not tell the copy that this is no real restart
+long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
+NodeRuntime copy = new NodeRuntime(
+                node.address(), node.nodeFactory(), new MemoryStorage(node.durableImage()), node.randomForCopy(checkCount));
         try {
             copy.deliver(new NodeEvent.Start(), 0);
             List<NodeEffect> effects = copy.deliver(
-                    new NodeEvent.Request(1, node.address(), rpc.getFullMethodName(), request.toByteString()), 1);
+                    new NodeEvent.Request(1, node.address(), rpc.getFullMethodName(), request.toByteString()), arrivalMicros);
             for (NodeEffect effect : effects) {
                 if (effect instanceof NodeEffect.Reply reply) {
                     return (R) noReply.getParserForType().parseFrom(reply.payload());

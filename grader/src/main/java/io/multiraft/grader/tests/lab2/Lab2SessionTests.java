@@ -301,7 +301,7 @@ final class Lab2SessionTests {
                 "The server must reply to a command as soon as it is applied, but it did not reply");
         String actual = pending.result().get().getValue().toStringUtf8();
         n1.expect(
-                actual.equals(expected),
+                pending.result().get().getError() == ErrorCode.OK && actual.equals(expected),
                 Property.EXACTLY_ONCE,
                 "The reply must be \"" + expected + "\", because " + why + ", but it was "
                         + pending.result().get().getError() + " \"" + actual + '"');
