@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 /**
  * One server of a Raft group. The sections of this class follow Figure 2 of the Raft paper: state, RequestVote,
  * AppendEntries, InstallSnapshot (Figure 13), rules for servers. Comments such as "AppendEntries 3" and "Leaders 4"
- * cite a rule by its box in the figure and its position there; "Deviation" marks a difference from the paper.
- * "ReadIndex 2" is the second step of the algorithm in section 6.4 of the Raft dissertation.
+ * cite a rule by its box in the figure and its position there; "Deviation" marks a difference from the paper. Comments
+ * such as "ReadIndex 2" cite the steps of the algorithm in section 6.4 of the Raft dissertation.
  *
  * <p>The durable writes of a handler are on disk before its reply and its requests are sent (see
  * {@link io.multiraft.storage.Durability}). So a handler may save its changes at any point before it returns.
@@ -123,7 +123,7 @@ final class RaftNode implements Raft {
         throw new TodoException("1A", "reply to RequestVote: vote for one candidate per term");
     }
 
-    /** Whether a log with this last entry is at least as up-to-date as this server's log (end of §5.4.1). */
+    /** Whether the candidate's log is at least as up-to-date as this server's log (end of §5.4.1). */
     boolean isUpToDate(long lastLogIndex, long lastLogTerm) {
         // TODO 1B
         return true;
@@ -199,7 +199,7 @@ final class RaftNode implements Raft {
         throw new TodoException("1A", "start an election in a new term");
     }
 
-    /** Counts the vote, unless the reply is stale: it may arrive in a later term than that of {@code request}. */
+    /** Counts the vote, unless this server's term has changed since it sent {@code request}. */
     void handleRequestVoteReply(Address peer, RequestVoteRequest request, RequestVoteReply reply) {
         throw new TodoException("1A", "count the vote if it is for the current election");
     }
@@ -218,11 +218,11 @@ final class RaftNode implements Raft {
 
     /** An AppendEntries without entries. A follower that lacks entries before {@code nextIndex} rejects it. */
     AppendEntriesRequest heartbeatTo(Progress follower) {
-        return appendEntriesAfter(follower.nextIndex() - 1).build();
+        return newAppendEntries(follower.nextIndex() - 1).build();
     }
 
     /** A builder for an AppendEntries with prevLogIndex = max(index, compactedIndex). The caller may add entries. */
-    private AppendEntriesRequest.Builder appendEntriesAfter(long index) {
+    private AppendEntriesRequest.Builder newAppendEntries(long index) {
         long prevLogIndex = Math.max(index, log.compactedIndex());
         return AppendEntriesRequest.newBuilder()
                 .setTerm(currentTerm)
@@ -275,9 +275,9 @@ final class RaftNode implements Raft {
     }
 
     /**
-     * ReadIndex 2 and 3: saves commitIndex as the read index of the waiting reads, then sends heartbeats to confirm
-     * leadership. Does nothing if no read is waiting, if no entry of the current term is committed yet (ReadIndex 1),
-     * or if another round is in progress.
+     * ReadIndex 2 and 3: uses the current commitIndex as the read index of the waiting reads, then sends heartbeats to
+     * confirm leadership. Does nothing if no read is waiting, if no entry of the current term is committed yet
+     * (ReadIndex 1), or if another round is in progress.
      */
     void beginReadRound(Leader leader) {
         // TODO 2D
@@ -296,7 +296,7 @@ final class RaftNode implements Raft {
 
     @Override
     public void compact(long index) {
-        throw new TodoException("1D", "remove the entries up to an applied index from the log");
+        throw new TodoException("1D", "remove the log entries up to and including this index");
     }
 
     /**

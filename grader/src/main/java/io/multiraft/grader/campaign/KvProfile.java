@@ -38,7 +38,10 @@ public enum KvProfile {
         return isReadHeavy;
     }
 
-    /** RPCs whose messages may be delayed or duplicated. One that is in the list twice is chosen twice as often. */
+    /**
+     * RPCs whose messages may be delayed or duplicated. A name that is listed twice is twice as likely to be picked for
+     * a fault.
+     */
     List<String> methods() {
         List<String> methods = new ArrayList<>(List.of("DoCommand", "DoCommand", "RequestVote", "AppendEntries"));
         if (hasCrashes) {
@@ -47,6 +50,7 @@ public enum KvProfile {
         return methods;
     }
 
+    /** The events after which the grader may inject a fault. */
     List<String> faultTriggeringEvents() {
         return hasCrashes ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
     }

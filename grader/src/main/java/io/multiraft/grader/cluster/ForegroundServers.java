@@ -56,8 +56,8 @@ public final class ForegroundServers {
     /**
      * Opens the data directory and the port of a server whose connections go through proxies. If the server has a proxy
      * for incoming connections, this method prints the address at which the server itself listens. Point that proxy at
-     * the printed address before you call {@link #start}. That method waits until each server is ready, which may
-     * require a message from a peer.
+     * the printed address before you call {@link #start}. Otherwise {@code start} may block, because a server may need
+     * a message from a peer to become ready.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
         String name = definition.identity().toString();

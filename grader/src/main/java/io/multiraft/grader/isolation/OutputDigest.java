@@ -35,8 +35,9 @@ final class OutputDigest {
     private void addException(MessageReader in) {
         block.writeNumber(0); // no other message has this length
         for (Throwable each = Exceptions.read(in); each != null; each = each.getCause()) {
-            block.writeText(each.toString()); }
-block.writeText(""); // the end of the causes
+            block.writeText(each.toString());
+        }
+        block.writeText(""); // the end of the causes
     }
 
     /** The digest. No more messages can be added afterwards. */

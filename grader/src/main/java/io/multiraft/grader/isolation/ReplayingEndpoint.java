@@ -57,7 +57,8 @@ abstract class ReplayingEndpoint extends Endpoint {
                 onReceived(in.buffer(), start, in.position() - start);
                 throw thrown == null ? new InvalidRecordException("there is no exception to throw again") : thrown;
             } else if (kind == CallProtocol.MODIFIED) {
-                onReceived(in.buffer(), start, in.position() - start); throw CallProtocol.modificationViolation(method);
+                onReceived(in.buffer(), start, in.position() - start);
+                throw CallProtocol.modificationViolation(method);
             } else if (kind == CallProtocol.THROW) {
                 received = Exceptions.read(in);
                 onReceived(in.buffer(), start, in.position() - start);

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * The fault schedule of a run. It consists of episodes. Each episode waits until all servers have recovered from the
  * previous one, leaves a gap without faults, and then injects its faults. Recovery takes longer on a slow machine, so
- * the whole schedule does, too.
+ * the duration of a run depends on the machine.
  *
  * @param seed seed from which the schedule was generated
  * @param seconds approximate length
@@ -61,7 +61,10 @@ public record LiveSchedule(
 
     private static final int OVERLAP_PERMILLE = 300;
 
-    /** The compaction threshold is between 2 KiB and 32 KiB; the clients write several times as much in a minute. */
+    /**
+     * The compaction threshold is between 2 KiB and 32 KiB; clients write far more than that, so logs are compacted
+     * repeatedly.
+     */
     private static final int MIN_COMPACT_BYTES_LOG2 = 11;
 
     private static final int MAX_COMPACT_BYTES_LOG2 = 15;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;

@@ -32,7 +32,11 @@ final class IsolatedWorkers implements Workers {
      * Requests of the same kind can share a process. Hidden tests have their own, because code could otherwise remember
      * them and describe them in the failure of another test.
      */
-    record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) { static ProcessKind of(RunRequest request) { return new ProcessKind(request.classes(), request.test().hidden()); } }
+    record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) {
+        static ProcessKind of(RunRequest request) {
+            return new ProcessKind(request.classes(), request.test().hidden());
+        }
+    }
 
     private final Sandbox sandbox;
     private final List<String> options;
@@ -153,7 +157,8 @@ final class IsolatedWorkers implements Workers {
                     return readBytes(length, MAX_BLOCK_BYTES);
                 }
             } catch (IOException e) {
-                failure = "the node's code ended its process before the test was over, or exceeded a limit on memory," + " time or processes";
+                failure = "the node's code ended its process before the test was over, or exceeded a limit on memory,"
+                        + " time or processes";
             } catch (RuntimeException e) {
                 failure = "the process with the node's code has sent invalid data";
             }

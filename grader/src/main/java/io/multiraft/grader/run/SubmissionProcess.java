@@ -41,7 +41,7 @@ final class SubmissionProcess implements AutoCloseable {
                 "-XX:-UsePerfData",
                 "-XX:+DisableAttachMechanism",
                 "-XX:+ExitOnOutOfMemoryError",
-"-XX:+DisplayVMOutputToStderr",
+                "-XX:+DisplayVMOutputToStderr",
                 "-XX:FreqInlineSize=100",
                 "-XX:InlineSmallCode=600",
                 "-Djqwik.database=",

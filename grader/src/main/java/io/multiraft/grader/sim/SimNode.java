@@ -20,9 +20,8 @@ import java.util.function.Consumer;
 
 /** A simulated node, with its disk, clock and mailbox. */
 public final class SimNode {
-/** Longer than any run, but short enough not to overflow when it is converted. */
-private static final long MAX_DELAY_MICROS = 1L << 50;
-
+    /** Longer than any run, but short enough not to overflow when it is converted. */
+    private static final long MAX_DELAY_MICROS = 1L << 50;
 
     /** An event for the node to handle; {@code message} is the request or reply that it came from, if any, or null. */
     record MailboxEntry(NodeEvent event, Message message) {
@@ -95,7 +94,7 @@ private static final long MAX_DELAY_MICROS = 1L << 50;
     private long clockBaseVirtual;
 
     private long clockBaseLocal;
-private long seed;
+    private long seed;
 
     SimNode(Address address, int number, NodeRuntime.NodeFactory nodeFactory) {
         this.address = address;
@@ -177,16 +176,18 @@ private long seed;
         incarnation++;
         storage = new MemoryStorage(durableImage);
         this.seed = seed;
-port = new NodeRuntime(address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation));
+        port = new NodeRuntime(address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation));
         clockBaseLocal = 0;
         clockBaseVirtual = now;
         clockPermille = 1000;
     }
 
     /** Random numbers for a copy of this node that is booted outside of the run. */
-public SimRandom randomForCopy(int copy) { return SimRandom.of(seed, 0x434F5059, number, copy); }
+    public SimRandom randomForCopy(int copy) {
+        return SimRandom.of(seed, 0x434F5059, number, copy);
+    }
 
-void powerOff(int survivingWritesPermille) {
+    void powerOff(int survivingWritesPermille) {
         up = false;
         paused = false;
         syncing = false;

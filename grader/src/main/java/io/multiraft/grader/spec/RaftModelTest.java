@@ -763,7 +763,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         while (isLeader() && !(followersAreUpToDate() && readJudge.isDone())) {
             if (simulation.nowMicros() > end) {
                 throw new Violation(
-                        Property.LIVENESS, followersAreUpToDate() ? readJudge.describePending() : describeStall());
+                        Property.LIVENESS,
+                        followersAreUpToDate() ? readJudge.unansweredReadMessage() : describeStall());
             }
             replyToPendingRequests(peers, Set.of());
             run(2 * MILLI);

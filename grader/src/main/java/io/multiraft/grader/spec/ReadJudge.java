@@ -38,16 +38,16 @@ final class ReadJudge implements Observer {
         private final int number;
         private final long arrivedMicros;
         private final ServerState stateAtArrival;
-        private final long requestsSentBefore;
+        private final long requestsSentBeforeArrival;
         private final Set<String> confirmedBy = new HashSet<>();
         private ReadIndex result;
         private RaftStatus statusAtResult;
 
-        private Read(int number, long arrivedMicros, ServerState stateAtArrival, long requestsSentBefore) {
+        private Read(int number, long arrivedMicros, ServerState stateAtArrival, long requestsSentBeforeArrival) {
             this.number = number;
             this.arrivedMicros = arrivedMicros;
             this.stateAtArrival = stateAtArrival;
-            this.requestsSentBefore = requestsSentBefore;
+            this.requestsSentBeforeArrival = requestsSentBeforeArrival;
         }
 
         /** Records the result of {@code readIndex}, and the server's status at this time. */
@@ -129,7 +129,8 @@ final class ReadJudge implements Observer {
             return;
         }
         for (Read read : pending) {
-            if (term == read.stateAtArrival.term() && sendOrder.get(message.request()) >= read.requestsSentBefore) {
+            if (term == read.stateAtArrival.term()
+                    && sendOrder.get(message.request()) >= read.requestsSentBeforeArrival) {
                 read.confirmedBy.add(message.from().text());
             }
         }
@@ -169,19 +170,19 @@ final class ReadJudge implements Observer {
     }
 
     private void judgeReady(Read read, long index) {
-        String facts = "n1 returns the read index " + index + " for read " + read.number + ", but ";
+        String messagePrefix = "n1 returns the read index " + index + " for read " + read.number + ", but ";
         ServerState atArrival = read.stateAtArrival;
         Violation.unless(
                 atArrival.role() == Role.LEADER
                         && read.statusAtResult.role() == Role.LEADER
                         && read.statusAtResult.term() == atArrival.term(),
                 Property.LINEARIZABILITY,
-                () -> facts + whyNotLeader(read));
+                () -> messagePrefix + whyNotLeader(read));
         int confirmations = 1 + read.confirmedBy.size();
         Violation.unless(
                 confirmations >= majority,
                 Property.LINEARIZABILITY,
-                () -> facts
+                () -> messagePrefix
                         + (read.confirmedBy.isEmpty()
                                 ? "no other server"
                                 : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
@@ -192,7 +193,7 @@ final class ReadJudge implements Observer {
         Violation.unless(
                 log.term(committed) == atArrival.term(),
                 Property.LINEARIZABILITY,
-                () -> facts + "it has not committed an entry of its term " + atArrival.term() + " yet");
+                () -> messagePrefix + "it has not committed an entry of its term " + atArrival.term() + " yet");
         long lastIndexOfEarlierTerms = log.entries().stream()
                 .filter(entry -> entry.getTerm() < atArrival.term())
                 .count();
@@ -200,9 +201,9 @@ final class ReadJudge implements Observer {
         Violation.unless(
                 index >= lowest && index <= log.lastIndex(),
                 Property.LINEARIZABILITY,
-                () -> facts + "the read index must be at least " + lowest + " and at most " + log.lastIndex()
+                () -> messagePrefix + "the read index must be at least " + lowest + " and at most " + log.lastIndex()
                         + ", the last index of the log. The entries up to " + lowest
-                        + " may have been committed when the read arrived");
+                        + " may already have been committed before the read arrived");
     }
 
     private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
@@ -231,7 +232,7 @@ final class ReadJudge implements Observer {
      * The failure message for the oldest pending read. Call this only if n1 is the leader and all peers have been
      * answering its requests.
      */
-    String describePending() {
+    String unansweredReadMessage() {
         return "n1 must return a read index for read " + pending.get(0).number
                 + ", because it is the leader and all other servers reply to all requests";
     }

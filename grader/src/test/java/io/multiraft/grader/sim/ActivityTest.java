@@ -35,13 +35,15 @@ class ActivityTest {
 
     @Test
     void aTimerWithAnExtremelyLongDelayStaysPending() {
-simulation.addNode(CALLER, report -> (context, services) -> context.setTimer("never", Duration.ofNanos(Long.MAX_VALUE), () -> {}));
-simulation.runUntil(5_000_000);
-assertThat(simulation.describeActivity(List.of(CALLER))).contains("its next timer is \"never\"");
-}
+        simulation.addNode(
+                CALLER,
+                report -> (context, services) -> context.setTimer("never", Duration.ofNanos(Long.MAX_VALUE), () -> {}));
+        simulation.runUntil(5_000_000);
+        assertThat(simulation.describeActivity(List.of(CALLER))).contains("its next timer is \"never\"");
+    }
 
-@Test
-void aStalledNodeIsDescribedByItsLastMessageItsTimerAndTheRequestsWithoutAReply() {
+    @Test
+    void aStalledNodeIsDescribedByItsLastMessageItsTimerAndTheRequestsWithoutAReply() {
         simulation.addNode(
                 SERVER,
                 report -> (context, services) ->

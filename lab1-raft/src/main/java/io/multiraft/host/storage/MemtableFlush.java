@@ -40,15 +40,15 @@ final class MemtableFlush {
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // During recovery, LevelDB may silently drop a damaged last batch. So end with a batch that is safe to lose:
-        // the second iteration only repeats the checkpoint.
+        // During recovery, LevelDB may silently drop a damaged last batch. So write the checkpoint twice: the last
+        // batch then contains only the duplicate, and is safe to lose.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();
         }
     }
 
-    /** LevelDB can only delete single keys. */
+    /** Deletes the keys of the range one by one, because LevelDB has no range deletion. */
     private void deleteRange(KeyRange range) {
         try (LevelDb.RangeIterator stored = db.iterate(range)) {
             Stream.generate(stored::next)

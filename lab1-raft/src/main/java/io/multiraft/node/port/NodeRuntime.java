@@ -48,9 +48,9 @@ public final class NodeRuntime implements NodePort {
     }
 
     /** Traces and diagrams contain the name each time the timer fires. */
-private static final int MAX_TIMER_NAME_LENGTH = 1_000;
+    private static final int MAX_TIMER_NAME_LENGTH = 1_000;
 
-private final Address self;
+    private final Address self;
     private final Node node;
     private final Storage storage;
     private final RandomGenerator random;
@@ -225,8 +225,11 @@ private final Address self;
             if (delay.isNegative()) {
                 throw new IllegalArgumentException("the delay of timer " + name + " is negative: " + delay);
             }
-            if (name.length() > MAX_TIMER_NAME_LENGTH) { throw new IllegalArgumentException("the name of a timer must have at most " + MAX_TIMER_NAME_LENGTH + " characters"); }
-timers.put(name, Objects.requireNonNull(task, "task"));
+            if (name.length() > MAX_TIMER_NAME_LENGTH) {
+                throw new IllegalArgumentException(
+                        "the name of a timer must have at most " + MAX_TIMER_NAME_LENGTH + " characters");
+            }
+            timers.put(name, Objects.requireNonNull(task, "task"));
             addEffect(new NodeEffect.SetTimer(name, delay.toNanos() / 1_000));
         }
 

@@ -37,7 +37,7 @@ final class Inflights {
         lastIndices.add(lastIndex);
     }
 
-    /** Removes the requests whose entries the follower has: all up to {@code matchIndex}. */
+    /** Removes the acknowledged requests: those whose last index is at most {@code matchIndex}. */
     void removeUpTo(long matchIndex) {
         while (!isEmpty() && lastIndices.element() <= matchIndex) {
             lastIndices.remove();

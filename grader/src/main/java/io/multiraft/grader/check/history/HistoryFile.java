@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
  * etcd-register-cas INFO  jepsen.util - 0  :invoke|:ok|:fail|:info  :read|:write|:cas  nil|3|[3 4]|:timed-out
  * </pre>
  *
- * <p>After {@code :info} the operation stays pending, and its process calls nothing else. {@code :fail} means that the
- * operation was refused and had no effect. In a {@code kv} file, the {@code :value} of such a line says why. In the format {@code etcd-register-cas}, a read that ends with {@code :fail} has an unknown result.
+ * <p>{@code :info} means that the operation never returns; the same {@code :process} must not invoke any further operation. {@code :fail} means that the
+ * operation was refused and had no effect (in a {@code kv} file, {@code :value} gives the reason). But for a read in an {@code etcd-register-cas} file, {@code :fail} means that the result is unknown.
  *
  * <p>{@code kv-partitioned} is the format of Porcupine, a checker that partitions such a history by key. In this
  * format, every key initially has the value {@code ""}. In the format {@code kv} no key exists initially, and {@code

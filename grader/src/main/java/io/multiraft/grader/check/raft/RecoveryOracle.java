@@ -10,7 +10,6 @@ import io.multiraft.grader.check.raft.AcknowledgementOracle.AcknowledgedLog;
 import io.multiraft.grader.check.raft.AcknowledgementOracle.GrantedVote;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
@@ -35,8 +34,8 @@ final class RecoveryOracle extends RaftOracle {
     /** After this number of votes and acknowledgements, a server is checked even if none has crashed. */
     private static final int SAMPLING_INTERVAL = 200;
 
-/** A copy receives its request within this time after its boot. */
-private static final long MAX_ARRIVAL_MICROS = 50_000;
+    /** A copy receives its request within this time after its boot. */
+    private static final long MAX_ARRIVAL_MICROS = 50_000;
 
     private static final RequestVoteReply MISSING_VOTE_REPLY = RequestVoteReply.getDefaultInstance();
     private static final AppendEntriesReply MISSING_APPEND_REPLY = AppendEntriesReply.getDefaultInstance();
@@ -171,13 +170,17 @@ private static final long MAX_ARRIVAL_MICROS = 50_000;
     private <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
             SimNode node, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
         // the random numbers and the time must not tell the copy that this is no real restart
-long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
-NodeRuntime copy = new NodeRuntime(
-                node.address(), node.nodeFactory(), new MemoryStorage(node.durableImage()), node.randomForCopy(checkCount));
+        long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
+        NodeRuntime copy = new NodeRuntime(
+                node.address(),
+                node.nodeFactory(),
+                new MemoryStorage(node.durableImage()),
+                node.randomForCopy(checkCount));
         try {
             copy.deliver(new NodeEvent.Start(), 0);
             List<NodeEffect> effects = copy.deliver(
-                    new NodeEvent.Request(1, node.address(), rpc.getFullMethodName(), request.toByteString()), arrivalMicros);
+                    new NodeEvent.Request(1, node.address(), rpc.getFullMethodName(), request.toByteString()),
+                    arrivalMicros);
             for (NodeEffect effect : effects) {
                 if (effect instanceof NodeEffect.Reply reply) {
                     return (R) noReply.getParserForType().parseFrom(reply.payload());

@@ -17,51 +17,51 @@ import java.util.Map;
 public final class LastHandoverMessages implements Observer {
 
     /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
-    private record Transfer(int bucket, long version) {}
+    private record Handover(int bucket, long version) {}
 
     private static final class Messages {
         Message lastRequest;
         Message lastReply;
     }
 
-    private final Map<Transfer, Messages> transfers = new HashMap<>();
+    private final Map<Handover, Messages> transfers = new HashMap<>();
 
     @Override
     public void onSend(Message message) {
-        if (!message.isReply() && isTransfer(message)) {
+        if (!message.isReply() && isHandoverMessage(message)) {
             messagesOf(message).lastRequest = message;
         }
     }
 
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply() && isTransfer(message)) {
+        if (message.isReply() && isHandoverMessage(message)) {
             messagesOf(message.request()).lastReply = message;
         }
     }
 
-    private static boolean isTransfer(Message message) {
+    private static boolean isHandoverMessage(Message message) {
         return message.methodName().equals("Pull") || message.methodName().equals("Push");
     }
 
     private Messages messagesOf(Message request) {
-        Transfer transfer;
+        Handover transfer;
         if (request.methodName().equals("Pull")) {
             PullRequest pull = request.parse(PullRequest.parser());
-            transfer = new Transfer(pull.getBucket(), pull.getVersion());
+            transfer = new Handover(pull.getBucket(), pull.getVersion());
         } else {
             PushRequest push = request.parse(PushRequest.parser());
-            transfer = new Transfer(push.getChunk().getBucket(), push.getChunk().getVersion());
+            transfer = new Handover(push.getChunk().getBucket(), push.getChunk().getVersion());
         }
         return transfers.computeIfAbsent(transfer, key -> new Messages());
     }
 
     /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
     public String explainDelay(BucketState bucket) {
-        Messages messages = transfers.get(new Transfer(bucket.getBucket(), bucket.getFromVersion()));
+        Messages messages = transfers.get(new Handover(bucket.getBucket(), bucket.getFromVersion()));
         if (messages == null || messages.lastRequest == null) {
             return "nobody has asked group " + bucket.getFromGid()
-                    + " for this version, and that group has not pushed it either";
+                    + " for the data of this handover, and that group has not sent the data on its own";
         }
         Message request = messages.lastRequest;
         String lastRequestText =

@@ -21,10 +21,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
-/**
- * Compares the verdicts, offending operations and possible states of {@link LinearizabilityChecker} with those of
- * {@link BruteForce}.
- */
+/** Compares the results of {@link LinearizabilityChecker} with those of {@link BruteForce}. */
 class BruteForceComparisonTest {
     private static final long MAX_STEPS = 1_000_000;
 
@@ -82,7 +79,7 @@ class BruteForceComparisonTest {
         /** The id of each client in the history. A client gets a new id after an operation that never returns. */
         private final int[] clientNumbers = {0, 1, 2, 3};
 
-        private final List<Optional<Rope>> states = new ArrayList<>(List.of(Optional.empty(), Optional.empty()));
+        private final List<Optional<Rope>> valueByKey = new ArrayList<>(List.of(Optional.empty(), Optional.empty()));
 
         Store(KvModel model) {
             this.model = model;
@@ -106,9 +103,9 @@ class BruteForceComparisonTest {
             int operation = pendingOperations[event.client()];
             Input input = history.operations().get(operation).input();
             int key = input.key().equals("k0") ? 0 : 1;
-            Optional<Rope> state = states.get(key);
+            Optional<Rope> state = valueByKey.get(key);
             if (event.outcome() != Outcome.REFUSED && event.outcome() != Outcome.NO_RETURN_WITHOUT_EFFECT) {
-                states.set(key, model.step(state, input, Optional.empty()).orElseThrow());
+                valueByKey.set(key, model.step(state, input, Optional.empty()).orElseThrow());
             }
             switch (event.outcome()) {
                 case CORRECT -> history.recordReturn(operation, Optional.of(correctOutput(input.kind(), state)), 1);
@@ -169,7 +166,7 @@ class BruteForceComparisonTest {
                 assertThat(verdict).as("%s", pruning).isInstanceOf(Verdict.Linearizable.class);
             } else {
                 assertThat(verdict).as("%s", pruning).isInstanceOf(Verdict.NotLinearizable.class);
-                assertSameDetails((Verdict.NotLinearizable<I, O>) verdict, model);
+                assertDetailsMatchBruteForce((Verdict.NotLinearizable<I, O>) verdict, model);
             }
         }
         Statistics.label("verdict").collect(isLinearizable).coverage(checker -> {
@@ -178,7 +175,8 @@ class BruteForceComparisonTest {
         });
     }
 
-    private static <S, I, O> void assertSameDetails(Verdict.NotLinearizable<I, O> violation, Model<S, I, O> model) {
+    private static <S, I, O> void assertDetailsMatchBruteForce(
+            Verdict.NotLinearizable<I, O> violation, Model<S, I, O> model) {
         Operation<I, O> offending = BruteForce.findOffendingOperation(model, violation.operations());
         assertThat(violation.offendingOperation()).isEqualTo(offending);
         Set<String> possibleStates = BruteForce.possibleStates(model, violation.operations(), offending).stream()

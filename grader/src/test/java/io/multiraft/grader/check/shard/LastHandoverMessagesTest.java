@@ -54,6 +54,7 @@ class LastHandoverMessagesTest {
         assertThat(log.explainDelay(waitingFor(0)))
                 .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the last reply was NOT_YET");
         assertThat(log.explainDelay(waitingFor(5)))
-                .isEqualTo("nobody has asked group 2 for this version, and that group has not pushed it either");
+                .isEqualTo(
+                        "nobody has asked group 2 for the data of this handover, and that group has not sent the data on its own");
     }
 }
