@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The requests in flight to one follower: AppendEntries with entries that it has not acknowledged yet. Their number is
- * limited, so that a leader does not send too much without waiting for a reply.
+ * The requests in flight to one follower: non-empty AppendEntries requests that the follower has not acknowledged yet.
+ * Their number is limited, so that a leader does not send too much without waiting for a reply.
  *
  * <p>This class is optional: a leader that sends each follower one request at a time does not need it.
  */

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The fault schedule of a run. It consists of episodes. Each episode waits until all servers have recovered from the
- * previous one, leaves a gap without faults, and then injects its faults. Recovery takes longer on a slow machine, so
- * the duration of a run depends on the machine.
+ * The fault schedule of a live run, which tests real server processes in real time. It consists of episodes. Each
+ * episode waits until all servers have recovered from the previous one, leaves a gap without faults, and then injects
+ * its faults. Recovery takes longer on a slow machine, so the duration of a run depends on the machine.
  *
  * @param seed seed from which the schedule was generated
  * @param seconds approximate length
@@ -85,7 +85,10 @@ public record LiveSchedule(
             Kind.CUT_FROM_CLIENTS, List.of(Target.LEADER, Target.LEADER, Target.FOLLOWER),
             Kind.SLOW, List.of(Target.LEADER, Target.FOLLOWER)));
 
-    /** The kinds to choose from after each has occurred once. Those that are listed several times are more likely. */
+    /**
+     * A schedule begins with one fault of every kind. Later faults are drawn from this list. Those that are listed
+     * several times are more likely.
+     */
     private static final List<Kind> LATER_KINDS = List.of(
             Kind.KILL, Kind.KILL, Kind.KILL, Kind.CUT, Kind.CUT, Kind.PAUSE, Kind.CUT_ONE_WAY, Kind.SLOW, Kind.PAUSE);
 

@@ -121,7 +121,10 @@ final class ReadJudge implements Observer {
                         : message.parse(InstallSnapshotRequest.parser()).getTerm());
     }
 
-    /** Rule 3: a reply confirms the leadership only for reads that had arrived before the request was sent. */
+    /**
+     * Rule 3: a reply confirms the leadership for a read only if it answers a request that n1 sent after the read
+     * arrived.
+     */
     @Override
     public void onDeliver(Message message) {
         Long term = message.isReply() ? termByRequest.get(message.request()) : null;
@@ -142,7 +145,7 @@ final class ReadJudge implements Observer {
         judgePendingReads();
     }
 
-    /** Checks each new result, and fails if a read that must be rejected has been waiting for too long. */
+    /** Checks each new result, and fails if n1 is not the leader and does not return NotLeader in time. */
     void judgePendingReads() {
         for (Read read : pending) {
             boolean hasBeenLeaderSinceArrival = raftJudge.state().role() == Role.LEADER

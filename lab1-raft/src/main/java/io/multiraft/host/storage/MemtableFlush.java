@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Writes a memtable to LevelDB, in batches of limited size. A flush need not be atomic: while it runs, reads of its
- * keys are still answered from the memtable, and after a crash the memtable is rebuilt from the write-ahead log.
+ * Writes a memtable to LevelDB, in batches of limited size. A flush need not be atomic: during the flush, the memtable
+ * still answers reads of the keys that it contains, and after a crash the memtable is rebuilt from the write-ahead log.
  */
 final class MemtableFlush {
     /** Key of the checkpoint: the number of the first write-ahead log segment that recovery replays. */

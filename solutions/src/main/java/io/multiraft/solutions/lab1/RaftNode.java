@@ -454,7 +454,10 @@ final class RaftNode implements Raft {
         // endregion
     }
 
-    /** An AppendEntries without entries. A follower that lacks entries before {@code nextIndex} rejects it. */
+    /**
+     * An AppendEntries without entries. The follower rejects this heartbeat if it does not have the entry at
+     * {@code nextIndex - 1}.
+     */
     AppendEntriesRequest heartbeatTo(Progress follower) {
         return newAppendEntries(follower.nextIndex() - 1).build();
     }

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Remembers the last request and the last reply of each bucket transfer, to explain why a group waits for a bucket. */
+/** Remembers the last request and the last reply of each handover, to explain why a group waits for a bucket. */
 public final class LastHandoverMessages implements Observer {
 
     /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
@@ -24,7 +24,7 @@ public final class LastHandoverMessages implements Observer {
         Message lastReply;
     }
 
-    private final Map<Handover, Messages> transfers = new HashMap<>();
+    private final Map<Handover, Messages> messagesByHandover = new HashMap<>();
 
     @Override
     public void onSend(Message message) {
@@ -53,12 +53,12 @@ public final class LastHandoverMessages implements Observer {
             PushRequest push = request.parse(PushRequest.parser());
             transfer = new Handover(push.getChunk().getBucket(), push.getChunk().getVersion());
         }
-        return transfers.computeIfAbsent(transfer, key -> new Messages());
+        return messagesByHandover.computeIfAbsent(transfer, key -> new Messages());
     }
 
     /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
     public String explainDelay(BucketState bucket) {
-        Messages messages = transfers.get(new Handover(bucket.getBucket(), bucket.getFromVersion()));
+        Messages messages = messagesByHandover.get(new Handover(bucket.getBucket(), bucket.getFromVersion()));
         if (messages == null || messages.lastRequest == null) {
             return "nobody has asked group " + bucket.getFromGid()
                     + " for the data of this handover, and that group has not sent the data on its own";

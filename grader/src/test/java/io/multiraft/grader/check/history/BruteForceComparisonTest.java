@@ -75,7 +75,7 @@ class BruteForceComparisonTest {
 
         private final KvModel model;
         private final History<Input, Output> history = new History<>();
-        private final int[] pendingOperations = NO_PENDING_OPERATIONS.clone();
+        private final int[] pendingIndexByClient = NO_PENDING_OPERATIONS.clone();
         /** The id of each client in the history. A client gets a new id after an operation that never returns. */
         private final int[] clientNumbers = {0, 1, 2, 3};
 
@@ -87,20 +87,20 @@ class BruteForceComparisonTest {
 
         History<Input, Output> run(List<ClientEvent> events) {
             for (ClientEvent event : events) {
-                if (pendingOperations[event.client()] < 0) {
+                if (pendingIndexByClient[event.client()] < 0) {
                     boolean hasValue = event.kind() == Kind.PUT || event.kind() == Kind.APPEND;
                     Input input = new Input(event.kind(), "k" + event.key(), hasValue ? event.value() : "");
-                    pendingOperations[event.client()] = history.recordCall(clientNumbers[event.client()], input, 0);
+                    pendingIndexByClient[event.client()] = history.recordCall(clientNumbers[event.client()], input, 0);
                 } else {
                     finishOperation(event);
-                    pendingOperations[event.client()] = -1;
+                    pendingIndexByClient[event.client()] = -1;
                 }
             }
             return history;
         }
 
         private void finishOperation(ClientEvent event) {
-            int operation = pendingOperations[event.client()];
+            int operation = pendingIndexByClient[event.client()];
             Input input = history.operations().get(operation).input();
             int key = input.key().equals("k0") ? 0 : 1;
             Optional<Rope> state = valueByKey.get(key);
@@ -212,24 +212,24 @@ class BruteForceComparisonTest {
     void verdictsAreTheSameForRegisters(@ForAll("numbers") List<Integer> numbers) {
         RegisterModel model = new RegisterModel();
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-        int[] pendingOperations = new int[4];
-        Arrays.fill(pendingOperations, -1);
+        int[] pendingIndexByClient = new int[4];
+        Arrays.fill(pendingIndexByClient, -1);
         Optional<Long> state = Optional.empty();
         for (int number : numbers) {
             int client = number % 4;
             long value = number / 4 % 3;
-            long secondValue = number / 12 % 3; // new value of a compare-and-set, or the arbitrary result of a read
-            if (pendingOperations[client] < 0) {
+            long secondValue = number / 12 % 3; // new value of a compare-and-set, or arbitrary output of a read
+            if (pendingIndexByClient[client] < 0) {
                 RegisterModel.Input input = switch (number / 36 % 3) {
                     case 0 -> new RegisterModel.Read();
                     case 1 -> new RegisterModel.Write(value);
                     default -> new RegisterModel.CompareAndSet(value, secondValue);
                 };
-                pendingOperations[client] = history.recordCall(client, input, 0);
+                pendingIndexByClient[client] = history.recordCall(client, input, 0);
                 continue;
             }
             RegisterModel.Input input =
-                    history.operations().get(pendingOperations[client]).input();
+                    history.operations().get(pendingIndexByClient[client]).input();
             int outcome = number / 108; // 0: no return, 1: unknown output, 2 and 3: correct, 4: arbitrary output
             Optional<Long> next = model.step(state, input, Optional.empty()).orElseThrow();
             boolean success = !(input instanceof RegisterModel.CompareAndSet cas)
@@ -238,12 +238,12 @@ class BruteForceComparisonTest {
             Optional<Long> readValue = input instanceof RegisterModel.Read ? read : Optional.empty();
             if (outcome > 0) {
                 history.recordReturn(
-                        pendingOperations[client],
+                        pendingIndexByClient[client],
                         outcome == 1 ? Optional.empty() : Optional.of(new RegisterModel.Output(readValue, success)),
                         1);
             }
             state = outcome > 0 || value > 0 ? next : state;
-            pendingOperations[client] = -1;
+            pendingIndexByClient[client] = -1;
         }
         assertSameVerdict(model, history.operations());
     }
