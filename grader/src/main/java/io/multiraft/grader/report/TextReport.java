@@ -169,7 +169,8 @@ public final class TextReport {
         };
         boolean isRepeated = test.status() == Status.FAILED && printedReasons.containsKey(reasonOf(test));
         printWithPoints(
-                "      " + mark + " " + test.title() + (isRepeated ? " (same reason)" : ""),
+                "      " + mark + " " + test.title()
+                        + (isRepeated ? " (repeats an earlier " + test.failure().property() + ")" : ""),
                 test.earned(),
                 test.points());
         if (test.status() == Status.NOT_STARTED) {

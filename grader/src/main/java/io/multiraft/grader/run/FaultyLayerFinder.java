@@ -31,8 +31,9 @@ final class FaultyLayerFinder {
     }
 
     /**
-     * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer
-     * that students write in this test's lab, for example {@code kv} for lab 2.
+     * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer that
+     * students write in this test's lab, for example {@code kv} for lab 2. Returns null if the search needs a reference
+     * solution that this repository does not contain.
      *
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
@@ -52,8 +53,7 @@ final class FaultyLayerFinder {
                     .findFirst()
                     .orElseGet(() -> Layer.firstOf(planned.test().lab()).label());
         } catch (ImplementationException e) {
-            return Layer.firstOf(planned.test().lab())
-                    .label(); // this repository does not contain the reference solution
+            return null;
         }
     }
 

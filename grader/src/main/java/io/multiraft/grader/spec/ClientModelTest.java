@@ -341,6 +341,9 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     /** Ends all faults. All pending commands and one new command must complete. Then the client must stop sending. */
     private void recoverAndCheckLiveness() {
+        if (cluster.areConfigServersDown()) {
+            record("The config servers have been down, and now run again.");
+        }
         cluster.recover();
         record("From now on, the last server of each group is the leader, and all servers reply.");
         requests.clear();

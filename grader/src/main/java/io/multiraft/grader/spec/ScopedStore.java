@@ -126,8 +126,7 @@ final class ScopedStore extends StoreWrapper {
         while (next.isPresent()) {
             ByteString key = next.get().key();
             if (ByteString.unsignedLexicographicalComparator().compare(key, start) < 0) {
-                onMistake.accept("returns a session with the key " + FieldText.of(key)
-                        + " although the scan of the sessions begins at the key " + FieldText.of(start));
+                onMistake.accept("returns a session whose key is lower than the start key of the scan");
                 return;
             }
             if (!firstSession(scope, key, state).equals(next)) {

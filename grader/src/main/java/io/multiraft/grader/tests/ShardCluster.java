@@ -296,7 +296,7 @@ public final class ShardCluster extends SystemUnderTest {
     public void awaitSettled(String why) {
         if (!isSettledWithin(SETTLE_TIMEOUT)) {
             throw system.stallViolation(
-                    "All groups must adopt the latest configuration and serve all buckets that they own within "
+                    "All running groups must adopt the latest configuration and serve all buckets that they own within "
                             + SETTLE_TIMEOUT.toSeconds() + " s, because " + why + ".");
         }
     }

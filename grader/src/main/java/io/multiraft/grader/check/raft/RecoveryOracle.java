@@ -194,7 +194,7 @@ final class RecoveryOracle extends RaftOracle {
                     Property.DURABILITY,
                     "A copy of " + node + " that was booted from its storage throws " + e
                             + " while it starts or handles its first request"
-                            + ". A frequent cause: the code removes log entries in memory, but not in storage.");
+                            + ". Compare the stored log, compacted index and applied index with those in memory.");
         }
     }
 }

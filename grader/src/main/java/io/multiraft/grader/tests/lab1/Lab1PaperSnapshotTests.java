@@ -386,7 +386,7 @@ final class Lab1PaperSnapshotTests {
     private static void expectLastEntryAcrossRestart(RaftNodeUnderTest n1, long index, long term) {
         expectLastEntry(n1, index, term, INSTALL);
         n1.restart();
-        expectLastEntry(n1, index, term, INSTALL);
+        expectLastEntry(n1, index, term, "This was after a restart. " + INSTALL);
     }
 
     @Graded(
@@ -440,7 +440,7 @@ final class Lab1PaperSnapshotTests {
                 n3.records().equals(newer.records()),
                 Property.STATE_MACHINE_SAFETY,
                 CHUNKS,
-                "n1 received some chunks of one snapshot, and then all chunks of a newer one with "
+                "n1 received some chunks of one snapshot, and then the chunks that it asked for of a newer one with "
                         + newer.records().size() + " records. As leader, it sent n3 "
                         + describeDifference(newer.records(), n3.records()));
         expectNextOffset(n1, replyToEarlyChunk, 0);

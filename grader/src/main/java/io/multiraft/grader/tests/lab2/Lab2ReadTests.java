@@ -327,7 +327,7 @@ final class Lab2ReadTests {
                 read.result().isPresent()
                         && read.result().get().getValue().toStringUtf8().equals("3"),
                 read.result().isPresent() ? Property.LINEARIZABILITY : Property.LIVENESS,
-                "A read with read index 3 must return \"3\" as soon as index 3 is applied, but "
+                "Two reads wait for index 3. The first one must return \"3\" as soon as index 3 is applied, but "
                         + read.result()
                                 .map(reply -> "it returned " + reply.getError() + " \""
                                         + reply.getValue().toStringUtf8() + '"')

@@ -250,7 +250,8 @@ final class Lab2SessionTests {
                     "a command that the server itself proposes has no client, and must be executed each time it is"
                             + " committed");
         }
-        String once = "a command of a client must be executed once in each scope";
+        String once =
+                "a command of a client must be executed once in each scope, and a duplicate must get the recorded reply";
         expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "a")), "a", once);
         expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "a")), "a", once);
         expectReply(

@@ -47,7 +47,7 @@ final class MeasuredState implements State {
             throw new Violation(
                     Property.SIZE_BUDGET,
                     "The config server wrote a record of " + size + " bytes. The limit is " + MAX_RECORD_BYTES
-                            + " bytes.");
+                            + " bytes for a stored record. The test called the application directly, so the write is not in the trace.");
         }
         bytesWritten += size;
         storage.write(Durability.RELAXED, WriteBatch.put(KEYSPACE, key, value));
