@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
+import com.google.common.collect.Streams;
+import com.google.common.io.Files;
 import io.multiraft.host.StageTimer;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
@@ -11,11 +13,8 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** A server's node together with its {@code StatusService}. */
 final class StatusReportingNode implements Node {
@@ -68,12 +67,10 @@ final class StatusReportingNode implements Node {
         };
     }
 
-    /** Total size of the files in a directory; 0 if listing them fails, as can happen while LevelDB removes files. */
+    /** Total size of the files in a directory. Files that LevelDB removes in the meantime count as empty. */
     private static long totalFileBytes(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
-        } catch (IOException | UncheckedIOException e) {
-            return 0;
-        }
+        return Streams.stream(Files.fileTraverser().breadthFirst(directory.toFile()))
+                .mapToLong(File::length)
+                .sum();
     }
 }
