@@ -694,6 +694,6 @@ final class ShardJudge implements Observer {
                 Property.HANDOVER,
                 () -> server.address() + " asks the previous owner to delete bucket " + handover.bucket()
                         + ", which that group lost with version " + handover.version()
-                        + ", but group 1 has not installed the last chunk yet");
+                        + ", but group 1 has not begun to serve this bucket after a handover with this version");
     }
 }

@@ -105,6 +105,6 @@ class RecordedHistoriesTest {
                 .hasMessageContaining("a.txt, but verdicts.tsv lists it");
         Files.writeString(folder.resolve("a.txt"), lines.replace("\\n", "\n"));
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
-                .hasMessageContaining("a.txt:" + (message.startsWith("there") ? " " : "") + message);
+                .hasMessageContaining("a.txt:" + (message.startsWith("unknown format") ? " " : "") + message);
     }
 }
