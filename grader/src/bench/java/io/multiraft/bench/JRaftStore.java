@@ -106,7 +106,12 @@ public final class JRaftStore extends StateMachineAdapter implements RpcProcesso
         }
     }
 
-    /** Connects to the leader; empty if there is none yet. */
+    /**
+     * Connects to the leader.
+     *
+     * @return a function that sends a put of a key and a value, or a get if the value is null; empty if there is no
+     *     leader yet
+     */
     public static Optional<BiFunction<byte[], byte[], CompletableFuture<?>>> connect(String members, Duration timeout)
             throws InterruptedException, TimeoutException {
         CliClientServiceImpl service = new CliClientServiceImpl();

@@ -32,13 +32,18 @@ public final class RheaStore {
         engine.setServerAddress(JRaftUtils.getEndPoint(args[0]));
         RheaKVStoreOptions options = options(args[1]);
         options.setStoreEngineOptions(engine);
-        if (new DefaultRheaKVStore().init(options)) {
-            System.in.readAllBytes();
+        if (!new DefaultRheaKVStore().init(options)) {
+            System.err.println("RheaKV could not be started");
+            System.exit(1);
         }
+        System.in.readAllBytes();
         System.exit(0);
     }
 
-    /** Connects to the servers; empty if they have no leader yet. */
+    /**
+     * Connects to the servers, and returns a function that takes a key and a value. It sends a put, or a get if the
+     * value is null. The result is empty if the servers have no leader yet.
+     */
     public static Optional<BiFunction<byte[], byte[], CompletableFuture<?>>> connect(String members, Duration timeout) {
         RheaKVStoreOptions options = options(members);
         options.setFutureTimeoutMillis(timeout.toMillis());

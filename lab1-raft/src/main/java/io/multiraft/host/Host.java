@@ -27,10 +27,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs one node in this process, with a real network, disk and clock, from {@link #start} on until {@link #stop},
- * {@link #halt} or a failure of the node. The host of a server listens from {@link #open} on. A process can have
- * several hosts; each has its own thread. Methods may be called from any thread, except {@link #stop}, {@link #halt}
- * and {@link #close}, which must not be called from the node's own thread.
+ * Runs one node in this process, with a real network, disk and clock. The node runs from {@link #start} until
+ * {@link #stop} or {@link #halt} is called, or until it fails. The host of a server already listens after
+ * {@link #open}. A process can have several hosts; each has its own thread. Methods may be called from any thread,
+ * except {@link #stop}, {@link #halt} and {@link #close}, which must not be called from the node's own thread.
  *
  * <pre>{@code
  * Host host = Host.open(HostConfig.server(address, RaftServiceGrpc.getServiceDescriptor()), storage);
@@ -99,15 +99,15 @@ public final class Host implements AutoCloseable {
         return listenAddress;
     }
 
-    /** The timer of the event loop's stages, which only the node's own thread may use. */
-    public StageTimer stageTimer() {
-        return nodeLoop.stageTimer();
+    /** Measures how long the stages of the event loop take. Only the node's own thread may use this timer. */
+    public StageLatencies stageLatencies() {
+        return nodeLoop.stageLatencies();
     }
 
     /**
      * Creates the node and starts it. May be called only once. A node without {@link HostConfig#peers} starts
      * immediately. Other nodes start as soon as a request from a peer arrives or all peers are connected, at the latest
-     * after {@link HostLimits#peerWaitTimeout}; what arrives earlier is queued. The node's
+     * after {@link HostLimits#peerWaitTimeout}; events that arrive before the start are queued. The node's
      * {@link io.multiraft.node.port.NodeEffect.Report}s are ignored, because only the grader needs them.
      *
      * @return completed when the node has handled its start event; fails if the node throws, in which case the host
@@ -152,8 +152,8 @@ public final class Host implements AutoCloseable {
     }
 
     /**
-     * Stops the node after the current batch of events and commits everything that it has written, including relaxed
-     * writes. Returns when the port and the data directory are free again, or when the calling thread is interrupted.
+     * Stops the node after the current batch of events and syncs all its writes to disk, including relaxed writes.
+     * Returns when the port and the data directory are free again, or when the calling thread is interrupted.
      * Does nothing if the host has already stopped.
      *
      * @throws IllegalStateException if the host does not stop in time, because the node's code does not return
@@ -162,7 +162,7 @@ public final class Host implements AutoCloseable {
         stopAndWait(StopMode.GRACEFUL);
     }
 
-    /** Stops the node as a crash of its process would: uncommitted writes are lost. Otherwise like {@link #stop}. */
+    /** Stops the node as a crash of its process would: unsynced writes are lost. Otherwise like {@link #stop}. */
     public void halt() {
         stopAndWait(StopMode.ABRUPT);
     }
@@ -221,7 +221,7 @@ public final class Host implements AutoCloseable {
                         TimeUnit.MILLISECONDS)
                 .addListener(done -> stopped.complete(null));
         if (!config.isServer()) {
-            stopped.complete(null); // a client has no port to release, so a command can end without waiting
+            stopped.complete(null); // a client has no port to release, so a CLI command can exit without waiting
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param services the services that any gRPC client can call; all their methods must be unary
  * @param limits timeouts and memory limits
  * @param listener is notified of trace events and failures
- * @param routes where to listen and connect, where that differs from the nodes' addresses
+ * @param routes where to listen and connect, if not at the nodes' own addresses
  * @param peers the other members of the node's group; the node waits for them before it starts ({@link StartGate})
  */
 public record HostConfig(

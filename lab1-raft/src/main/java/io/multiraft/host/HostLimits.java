@@ -7,12 +7,13 @@ import java.time.Duration;
 /**
  * Timeouts and limits of a {@link Host}.
  *
- * @param maxBatchEvents maximum number of queued events in a batch, and also of timers
- * @param maxBatchBytes a batch takes no more queued events when their messages have this total size
- * @param maxRelaxedDelay {@linkplain io.multiraft.storage.Durability#RELAXED relaxed} writes are committed after this
- *     time, even if no durable write follows
- * @param maxRelaxedBytes relaxed writes are committed with the current batch when they reach this size
- * @param maxPendingRequests maximum number of received requests without a reply; if there are more, the oldest get none
+ * @param maxBatchEvents a batch handles at most this many queued events, and fires at most this many timers
+ * @param maxBatchBytes a batch takes no more queued events once its messages have reached this total size
+ * @param maxRelaxedDelay {@linkplain io.multiraft.storage.Durability#RELAXED relaxed} writes are synced to disk after
+ *     this time, even if no durable write follows
+ * @param maxRelaxedBytes relaxed writes are synced with the current batch when they reach this size
+ * @param maxPendingRequests maximum number of received requests that await a reply; if there are more, the oldest are
+ *     never answered
  * @param peerWaitTimeout how long a node waits for its peers before it starts without them ({@link Host#start})
  * @param transport limits of the transport
  */
@@ -26,7 +27,7 @@ public record HostLimits(
         TransportLimits transport) {
 
     /**
-     * A batch takes up to 1,024 queued events or 4 MiB of messages. Relaxed writes are committed after 10 ms or 1 MiB.
+     * A batch takes up to 1,024 queued events or 4 MiB of messages. Relaxed writes are synced after 10 ms or 1 MiB.
      * At most 100,000 requests are pending, and nodes wait 1 s for their peers.
      */
     public static final HostLimits DEFAULT = new HostLimits(

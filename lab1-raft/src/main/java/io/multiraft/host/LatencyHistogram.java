@@ -3,7 +3,7 @@ package io.multiraft.host;
 
 /**
  * A histogram of latencies with a relative error of at most 2 %, for latencies of up to about an hour. From 64 µs on,
- * the range between two powers of two is divided into 64 slots. Not thread-safe.
+ * the range between consecutive powers of two is divided into 64 slots. Not thread-safe.
  */
 public final class LatencyHistogram {
     private static final int SLOT_BITS = 6;

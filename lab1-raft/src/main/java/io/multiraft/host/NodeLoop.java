@@ -2,7 +2,7 @@
 package io.multiraft.host;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.host.StageTimer.Stage;
+import io.multiraft.host.StageLatencies.Stage;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.Address;
@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * The event loop of a node with group commit: the node handles a batch of queued events, one commit puts all their
- * durable writes on the disk, and only then are the resulting messages sent. Everything runs on the event loop's
- * thread, except {@link #enqueueTask}.
+ * durable writes on the disk, and only then are the resulting messages sent. In this class, "commit" always means this
+ * write to disk, not Raft's commit. Everything runs on the event loop's thread, except {@link #enqueueTask}.
  *
  * <ol>
  *   <li>{@link #runBatch}: the node handles a batch of queued events, then the timers that were due when the batch
@@ -39,7 +39,10 @@ final class NodeLoop {
     /** A batch that takes longer than this, for example because of a slow disk, counts as a stall. */
     private static final long STALL_MICROS = 100_000;
 
-    /** Time for reading the messages that have arrived during a stall. Timers that became due during it must wait. */
+    /**
+     * Grace period after a stall, in which the node reads the messages that arrived during the stall. Timers that have
+     * become due since the stall began do not fire until the grace period ends.
+     */
     private static final long GRACE_MICROS = 50_000;
 
     private final EventLoop eventLoop;
@@ -53,7 +56,7 @@ final class NodeLoop {
     private final Queue<QueuedEvent> eventQueue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
     private final Timers timers = new Timers();
-    private final StageTimer stageTimer = new StageTimer();
+    private final StageLatencies stageLatencies = new StageLatencies();
     private Optional<NodePort> node = Optional.empty();
     private boolean stopped;
     private boolean commitScheduled;
@@ -99,8 +102,8 @@ final class NodeLoop {
         this.onFailure = onFailure;
     }
 
-    StageTimer stageTimer() {
-        return stageTimer;
+    StageLatencies stageLatencies() {
+        return stageLatencies;
     }
 
     // ---- Events ----------------------------------------------------------------------------------------------------
@@ -127,9 +130,9 @@ final class NodeLoop {
             TransportListener.ReplySender replySender,
             Runnable onHandled) {
         enqueue(payload.size(), () -> {
-            long startNanos = stageTimer.start();
+            long startNanos = stageLatencies.start();
             deliver(new NodeEvent.Request(output.register(replySender), from, method, payload));
-            stageTimer.stop(Stage.REQUEST_HANDLER, startNanos);
+            stageLatencies.stop(Stage.REQUEST_HANDLER, startNanos);
             onHandled.run();
         });
     }
@@ -137,10 +140,10 @@ final class NodeLoop {
     /** Queues the reply to a call of this node. */
     void enqueueReply(long callId, ByteString payload, Runnable onHandled) {
         enqueue(payload.size(), () -> {
-            stageTimer.stopRoundTrip(callId);
-            long startNanos = stageTimer.start();
+            stageLatencies.stopRoundTrip(callId);
+            long startNanos = stageLatencies.start();
             deliver(new NodeEvent.Reply(callId, payload));
-            stageTimer.stop(Stage.REPLY_HANDLER, startNanos);
+            stageLatencies.stop(Stage.REPLY_HANDLER, startNanos);
             onHandled.run();
         });
     }
@@ -151,7 +154,7 @@ final class NodeLoop {
     }
 
     private void enqueue(int bytes, Runnable handler) {
-        eventQueue.add(new QueuedEvent(bytes, stageTimer.start(), handler));
+        eventQueue.add(new QueuedEvent(bytes, stageLatencies.start(), handler));
         scheduleBatch();
     }
 
@@ -198,16 +201,15 @@ final class NodeLoop {
                 return;
             }
             bytes += event.bytes();
-            stageTimer.stop(Stage.QUEUE, event.queuedNanos());
+            stageLatencies.stop(Stage.QUEUE, event.queuedNanos());
             event.handler().run();
         }
     }
 
     /**
-     * Fires the timers that were due when the batch began, and those without a delay.
-     * Another timer that became due while the node was busy must wait
-     * until the events queued in the meantime are handled: otherwise a follower that needs long to append entries would
-     * start an election although heartbeats are already in its queue.
+     * Fires the timers that were due when the batch began, and those without a delay. A timer that became due while
+     * the node was busy must wait until the events queued in the meantime are handled. Otherwise, a follower that is
+     * slow to append entries would start an election although heartbeats are already in its queue.
      */
     private void fireDueTimers() {
         for (int i = 0; i < limits.maxBatchEvents() && !stopped; i++) {
@@ -242,11 +244,11 @@ final class NodeLoop {
         } else if (effect instanceof NodeEffect.Traced traced) {
             listener.traceEmitted(now, traced.event());
         } else if (effect instanceof NodeEffect.Call call) {
-            stageTimer.startRoundTrip(call.callId());
+            stageLatencies.startRoundTrip(call.callId());
             output.add(call);
         } else {
-            // The buffer ignores writes, which NodeRuntime has already applied, and reports, which only the grader
-            // needs.
+            // The buffer ignores Write effects (NodeRuntime has already applied them)
+            // and Report effects (only the grader needs them).
             output.add(effect);
         }
     }
@@ -278,9 +280,9 @@ final class NodeLoop {
         if (isCommitDue() && !tryCommit()) {
             return;
         }
-        long startNanos = stageTimer.start();
+        long startNanos = stageLatencies.start();
         output.release();
-        stageTimer.stop(Stage.SEND, startNanos);
+        stageLatencies.stop(Stage.SEND, startNanos);
         if (nowMicros() - batchStartMicros > STALL_MICROS) {
             timerCutoffMicros = batchStartMicros;
             graceEndMicros = nowMicros() + GRACE_MICROS;
@@ -299,9 +301,9 @@ final class NodeLoop {
     /** Commits all outstanding writes. Returns false if this fails; the node has then failed, too. */
     private boolean tryCommit() {
         try {
-            long startNanos = stageTimer.start();
+            long startNanos = stageLatencies.start();
             storage.commit();
-            stageTimer.stop(Stage.SYNC, startNanos);
+            stageLatencies.stop(Stage.SYNC, startNanos);
             commitDueMicros = Long.MAX_VALUE;
             return true;
         } catch (Throwable e) { // as in deliver
@@ -344,7 +346,7 @@ final class NodeLoop {
         Future<?> unused = eventLoop.schedule(failNodeOnError(task), delayMicros, TimeUnit.MICROSECONDS);
     }
 
-    /** Wraps {@code task} so that an exception stops the node, as the state of the loop may be inconsistent. */
+    /** Wraps {@code task} so that an exception stops the node, because it may leave the loop inconsistent. */
     private Runnable failNodeOnError(Runnable task) {
         return () -> {
             try {

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Holds back a node's messages until its writes are committed, and keeps track of requests and tasks without a reply.
+ * Holds back a node's messages until its durable writes are on disk, and keeps track of the requests and tasks that
+ * await a reply.
  */
 final class OutputBuffer {
     private final Transport transport;
@@ -62,14 +63,14 @@ final class OutputBuffer {
         return !callsBeforeFsync.isEmpty();
     }
 
-    /** Sends the calls that need not wait for the commit. */
+    /** Sends the calls that need not wait for the sync. */
     void releaseCallsBeforeFsync() {
         callsBeforeFsync.forEach(this::send);
         callsBeforeFsync.clear();
         transport.flush();
     }
 
-    /** Sends all messages and completes all tasks with a result. Called when the batch's durable writes are on disk. */
+    /** Sends all messages and delivers all task results. Called when the batch's durable writes are on disk. */
     void release() {
         callsBeforeFsync.forEach(this::send);
         callsBeforeFsync.clear();
@@ -92,6 +93,6 @@ final class OutputBuffer {
     }
 
     private void send(NodeEffect.Call call) {
-        transport.call(call.to(), call.callId(), call.method(), call.payload(), call.deadlineMicros());
+        transport.call(call.to(), call.callId(), call.method(), call.payload(), call.timeoutMicros());
     }
 }

@@ -43,8 +43,8 @@ final class Timers {
     }
 
     /**
-     * Removes the earliest timer and returns its name, if it is due. Of timers that are due at the same time, the one
-     * that was set first is returned first.
+     * Removes the earliest timer and returns its name, if it is due. Timers with the same due time are returned in the
+     * order in which they were set.
      */
     Optional<String> pollDue(long nowMicros) {
         if (byDueTime.isEmpty() || byDueTime.first().dueMicros() > nowMicros) {

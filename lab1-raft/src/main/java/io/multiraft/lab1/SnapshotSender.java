@@ -29,7 +29,7 @@ final class SnapshotSender implements AutoCloseable {
         throw new TodoException("1D", "return the current chunk and record the time");
     }
 
-    /** Whether the current chunk has had no reply for so long, for example 200 ms, that it must be sent again. */
+    /** Whether the current chunk must be sent again, because no reply has arrived in time (for example in 200 ms). */
     boolean isOverdue(long nowMicros) {
         throw new TodoException("1D", "decide whether the current chunk must be sent again");
     }

@@ -2,8 +2,8 @@
 package io.multiraft.node;
 
 /**
- * Thrown by a method that the student has not implemented yet. The grader reports a test that reaches it as not started
- * instead of failed. Students may also throw it in classes of their own.
+ * Thrown by a method that the student has not implemented yet. If a test reaches such a method, the grader reports the
+ * test as "not started" instead of "failed". Students may also throw this exception in classes of their own.
  */
 public final class TodoException extends RuntimeException {
     private static final long serialVersionUID = 1L;

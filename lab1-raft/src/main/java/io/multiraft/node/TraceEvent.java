@@ -2,8 +2,8 @@
 package io.multiraft.node;
 
 /**
- * An event that a node reports about itself for traces; the grader does not judge it. Implemented by records: the name
- * of the record is the kind of event, its components are the details.
+ * An event that a node reports about itself for traces; the grader does not judge it. Implementations are Java records:
+ * the name of the record is the kind of event, and its components are the details.
  */
 public interface TraceEvent {
 

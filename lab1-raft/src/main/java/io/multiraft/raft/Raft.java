@@ -33,8 +33,8 @@ public interface Raft extends Node {
     void compact(long index);
 
     /**
-     * Requests a read index for a linearizable read (Raft dissertation, section 6.4): when the state machine has
-     * applied this index, it contains every write that was acknowledged before this call. Implemented in step 2D.
+     * Requests a read index for a linearizable read (Raft dissertation, section 6.4). Once the log is applied up to
+     * this index, the state machine contains every write that was acknowledged before the call. Implemented in step 2D.
      *
      * @param onResult called at most once, during this call or in a later event
      */

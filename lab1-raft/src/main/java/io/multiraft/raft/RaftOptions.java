@@ -15,7 +15,7 @@ import java.time.Duration;
  *     not count protobuf tags
  * @param maxCommandBytes maximum size of a command; longer commands are rejected
  * @param batchProposals whether a leader should send commands that arrive at the same time in one request. This is
- *     only a hint for real servers, and implementations may ignore it
+ *     an optimisation for real servers, and implementations may ignore it
  */
 public record RaftOptions(
         Duration heartbeatInterval,

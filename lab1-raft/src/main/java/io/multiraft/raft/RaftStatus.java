@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param leader the leader of this term, if the server knows it
  * @param commitIndex index of the highest entry known to be committed
  * @param lastApplied index of the highest entry applied to the state machine
- * @param firstIndex index of the first entry that is not compacted; {@code lastIndex + 1} if all entries are
+ * @param firstIndex index of the first entry that is not compacted; {@code lastIndex + 1} if all are compacted
  * @param lastIndex index of the last entry of the log, even if it is compacted
  */
 public record RaftStatus(

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The result of {@link Raft#readIndex}. */
 public sealed interface ReadIndex {
 
-    /** A read is linearizable if the state machine has applied {@code index} before it. */
+    /** The read is linearizable if it is executed after the log has been applied up to {@code index}. */
     record Ready(long index) implements ReadIndex {}
 
     /** This server is not the leader, or was deposed before it could confirm its leadership. */

@@ -5,7 +5,7 @@ package io.multiraft.storage;
 public enum Durability {
     /**
      * The write is on disk before the messages of the same event are sent, except for calls with the option
-     * {@code beforeFsync}. For state that the node's messages promise to keep, such as votes and log entries.
+     * {@code beforeFsync}. For state that other nodes rely on, such as votes and log entries.
      */
     DURABLE,
     /**

@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Messages wait for the durable writes of their batch, unless they are marked {@code beforeFsync}. */
+/** Messages wait for the durable writes of their batch of events, unless they are marked {@code beforeFsync}. */
 class HostDurabilityTest extends HostTestBase {
     @Test
     void onlyCallsMarkedBeforeFsyncAreSentBeforeTheCommit() throws Exception {
@@ -80,7 +80,7 @@ class HostDurabilityTest extends HostTestBase {
     }
 
     @Test
-    void aBatchWithoutDurableWritesIsReleasedWithoutASync() throws Exception {
+    void aReplyDoesNotWaitUntilRelaxedWritesAreSynced() throws Exception {
         AtomicInteger syncs = new AtomicInteger();
         CountDownLatch relaxedCommitted = new CountDownLatch(1);
         DurableStorage disk = new CommitObservingStorage(levelDb(), new CommitObservingStorage.CommitListener() {

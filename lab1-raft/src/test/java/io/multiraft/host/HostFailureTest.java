@@ -80,7 +80,7 @@ class HostFailureTest extends HostTestBase {
                 new VolatileStorage(),
                 bulkSender(dead, 64 << 10));
         node.submit("send", Keys.ofLong(1_000)).get(20, SECONDS);
-        assertThat(dropped.get()).isBetween(1_000 - 16, 999);
+        assertThat(dropped.get()).isBetween(1_000 - 16, 999); // the queue has room for at most 16 calls
     }
 
     @Test

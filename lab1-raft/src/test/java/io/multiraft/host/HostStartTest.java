@@ -63,7 +63,7 @@ class HostStartTest extends HostTestBase {
     }
 
     @Test
-    void membersStartedTogetherStartAsSoonAsAllAreConnected() throws Exception {
+    void membersStartAsSoonAsAllAreConnected() throws Exception {
         List<Address> addresses = freeAddresses(3);
         List<CompletableFuture<Void>> starts = addresses.stream()
                 .map(address -> startMember(address, without(address, addresses)))

@@ -58,12 +58,12 @@ abstract class HostTestBase {
     @TempDir
     Path folder;
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Deque<AutoCloseable> openResources = new ArrayDeque<>();
 
     @AfterEach
     void close() throws Exception {
-        while (!open.isEmpty()) {
-            open.pop().close();
+        while (!openResources.isEmpty()) {
+            openResources.pop().close();
         }
     }
 
@@ -130,7 +130,10 @@ abstract class HostTestBase {
         }
     }
 
-    /** Has a task that sends as many messages as its argument says, with {@code bytes} each and consecutive terms. */
+    /**
+     * A node with the task {@code send}, whose argument is the number of AppendEntries requests for {@code peer}.
+     * Each request carries a command of {@code bytes} bytes. The requests have consecutive terms.
+     */
     static Node bulkSender(Address peer, int bytes) {
         ByteString command = ByteString.copyFrom(new byte[bytes]);
         int[] sent = new int[1];
@@ -211,7 +214,7 @@ abstract class HostTestBase {
 
     Host open(HostConfig config, DurableStorage storage) throws IOException {
         Host host = Host.open(config, storage);
-        open.push(host);
+        openResources.push(host);
         return host;
     }
 
@@ -225,7 +228,7 @@ abstract class HostTestBase {
         ManagedChannel channel = NettyChannelBuilder.forTarget(host.address().text())
                 .usePlaintext()
                 .build();
-        open.push(channel::shutdownNow);
+        openResources.push(channel::shutdownNow);
         return channel;
     }
 

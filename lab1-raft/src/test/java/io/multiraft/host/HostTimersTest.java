@@ -89,9 +89,9 @@ class HostTimersTest extends HostTestBase {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch resume = new CountDownLatch(1);
         CountDownLatch electionFired = new CountDownLatch(1);
-        HostLimits oneByOne = new HostLimits(
+        HostLimits oneEventPerBatch = new HostLimits(
                 1, 4 << 20, Duration.ofMillis(10), 1 << 20, 1_000, Duration.ZERO, TransportLimits.DEFAULT);
-        Host node = start(serverConfig().withLimits(oneByOne), new VolatileStorage(), (context, services) -> {
+        Host node = start(serverConfig().withLimits(oneEventPerBatch), new VolatileStorage(), (context, services) -> {
             services.handleTask("many entries", (argument, reply) -> {
                 context.setTimer("election", Duration.ofMillis(1), () -> {
                     handled.add("election");

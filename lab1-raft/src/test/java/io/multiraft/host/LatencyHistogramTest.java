@@ -17,6 +17,7 @@ class LatencyHistogramTest {
         for (int micros = 1; micros <= 100_000; micros++) {
             histogram.record(micros);
         }
+        // The arguments are in permille: 500 is the median.
         assertThat((double) histogram.quantileMicros(500)).isCloseTo(50_000, within(1_000.0));
         assertThat((double) histogram.quantileMicros(990)).isCloseTo(99_000, within(2_000.0));
         assertThat(histogram.quantileMicros(0.001)).isEqualTo(1);

@@ -7,8 +7,8 @@ import java.time.Duration;
  * Timeouts of a client.
  *
  * @param attemptTimeout if a server has not replied after this time, the client tries the next one
- * @param backoff the minimum time between two attempts, unless the second one follows a leader hint. Hints may be stale
- *     and circular, so on average a client sends at most two requests in this time.
+ * @param backoff the minimum time between two attempts, unless the second one is sent because of a leader hint. Stale
+ *     hints can form a cycle, so even with hints a client may send at most two requests per backoff on average.
  * @param deadline if a command has no result after this time, the client gives up
  */
 public record KvClientOptions(Duration attemptTimeout, Duration backoff, Duration deadline) {

@@ -7,9 +7,9 @@ import io.multiraft.raft.RaftStatus;
 import java.util.function.Consumer;
 
 /**
- * One member of the group that replicates an {@link Application}. It creates its Raft node, starts it in its own
- * {@code start} method, and acts as Raft's state machine. Its methods are called on the node's event loop, after
- * {@code start}. Callbacks run on the event loop too, during the call or in a later event.
+ * One member of the group that replicates an {@link Application}. The service creates its Raft node, starts that node
+ * during {@code start}, and acts as Raft's state machine. The methods of the service are called on the node's event
+ * loop, after {@code start}. Callbacks run on the event loop too, during the call or in a later event.
  */
 public interface ReplicatedService extends Node {
 

@@ -20,9 +20,9 @@ public interface ConfigFactory {
      * {@link io.multiraft.service.State} that is passed to it.
      *
      * @param nBuckets the cluster's number of buckets, from 1 to {@link Config#MAX_BUCKETS}; the same for all members.
-     *     The field {@code n_buckets} of the first Join, Leave or Move determines the number permanently. If an
-     *     application with a different number executes that command or loads a state that contains its effect, it
-     *     throws {@link WrongNumberOfBucketsException}, and its server stops.
+     *     The field {@code n_buckets} of the first Join, Leave or Move determines the number permanently. An
+     *     application that was created with a different number throws {@link WrongNumberOfBucketsException} when it
+     *     executes that command, or when it loads a state in which the number is stored. Its server then stops.
      */
     Application<ConfigCommand> create(int nBuckets);
 }

@@ -27,8 +27,8 @@ public final class ConfigServer implements Node {
      * Creates a server that has not been started.
      *
      * @param service replicates an application that a {@link ConfigFactory} has created
-     * @param nBuckets the number of buckets that this application was created with. The server adds it to every
-     *     command, so that it is in the log and a server with a different number is detected.
+     * @param nBuckets the number of buckets that this application was created with. The server adds the number to
+     *     every command, so that the log contains it and a server with a different number is detected.
      */
     public ConfigServer(ReplicatedService service, int nBuckets) {
         this.service = service;

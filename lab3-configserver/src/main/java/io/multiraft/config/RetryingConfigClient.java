@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * returned a result.
  */
 public final class RetryingConfigClient implements ConfigClient {
-    /** Ends an attempt without a reply, or the backoff before the next attempt. */
+    /** Fires when an attempt times out, or when the backoff before the next attempt has elapsed. */
     private static final String ATTEMPT_TIMER = "config-client/attempt";
 
     private static final String DEADLINE_TIMER = "config-client/deadline";
@@ -153,8 +153,8 @@ public final class RetryingConfigClient implements ConfigClient {
     }
 
     /**
-     * Retries on the leader that the reply names, or else on the next server. A hint is followed immediately, but a
-     * second one in a row only after the backoff: stale hints can be circular.
+     * Retries on the leader that the reply names, or else on the next server. A leader hint is followed immediately.
+     * A second hint in a row is followed only after the backoff, because stale hints can form a cycle.
      */
     private void handleError(CurrentCommand command, ConfigReply reply) {
         Optional<Address> hint = servers.stream()

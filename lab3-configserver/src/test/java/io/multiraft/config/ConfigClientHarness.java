@@ -83,27 +83,30 @@ final class ConfigClientHarness {
         deliver(new NodeEvent.Reply(request.callId(), reply.toByteString()));
     }
 
-    void reply(SentRequest request, ErrorCode error, String hint) {
+    void reply(SentRequest request, ErrorCode error, String leaderHint) {
         reply(
                 request,
-                ConfigReply.newBuilder().setError(error).setLeaderHint(hint).build());
+                ConfigReply.newBuilder()
+                        .setError(error)
+                        .setLeaderHint(leaderHint)
+                        .build());
     }
 
     /** Advances the time and runs all timers that are due, in order. */
     void advance(long millis) {
         long untilMicros = nowMicros + millis * 1_000;
         while (true) {
-            String first = timers.entrySet().stream()
+            String earliestTimer = timers.entrySet().stream()
                     .filter(timer -> timer.getValue() <= untilMicros)
                     .min(Map.Entry.comparingByValue())
                     .map(Map.Entry::getKey)
                     .orElse("");
-            if (first.isEmpty()) {
+            if (earliestTimer.isEmpty()) {
                 nowMicros = untilMicros;
                 return;
             }
-            nowMicros = Math.max(nowMicros, timers.remove(first));
-            deliver(new NodeEvent.TimerFired(first));
+            nowMicros = Math.max(nowMicros, timers.remove(earliestTimer));
+            deliver(new NodeEvent.TimerFired(earliestTimer));
         }
     }
 

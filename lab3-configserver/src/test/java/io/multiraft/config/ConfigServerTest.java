@@ -53,7 +53,7 @@ class ConfigServerTest {
     }
 
     @Test
-    void allOtherCommandsAreSubmitted() {
+    void commandsOtherThanQueriesAreSubmitted() {
         service.outcome = replied(ConfigReply.newBuilder().setVersion(9).build());
         assertThat(send(ConfigCommands.move(0, 1)).getVersion()).isEqualTo(9);
         assertThat(send(ConfigCommand.getDefaultInstance()).getVersion()).isEqualTo(9);

@@ -139,7 +139,7 @@ class ConfigTest {
         Arbitrary<Long> gids = Arbitraries.oneOf(
                 Arbitraries.longs().between(1, 5), Arbitraries.longs().greaterOrEqual(1));
         Arbitrary<List<Address>> addresses = Arbitraries.strings()
-                .withCharRange('!', '\u9fff') // no surrogates, as single ones cannot be encoded in UTF-8
+                .withCharRange('!', '\u9fff') // no surrogates: UTF-8 cannot encode an unpaired one
                 .ofMinLength(1)
                 .ofMaxLength(8)
                 .filter(text -> !text.isBlank())

@@ -32,8 +32,8 @@ final class BucketPuller {
     }
 
     /**
-     * Requests the next chunk of each bucket with status {@code PULLING}, unless an attempt is in progress or the group
-     * that has the bucket is at its limit of concurrent requests.
+     * Requests the next chunk of each bucket with status {@code PULLING}, unless an attempt is in progress or the limit
+     * of concurrent requests to the previous owner has been reached.
      */
     void sendRequests() {
         // TODO 4B

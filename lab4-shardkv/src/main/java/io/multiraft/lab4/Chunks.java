@@ -11,8 +11,8 @@ import io.multiraft.shard.rpc.Chunk;
 /**
  * Splits a bucket into chunks, and writes received chunks to the state. The chunks contain all records in key order,
  * followed by the sessions of the bucket's clients. The cursor of the first chunk is empty. Any other cursor consists
- * of a letter for one of these two sections and a key in it. It does not depend on the member that created it, and
- * stays valid when that member restarts.
+ * of a letter (r for records, s for sessions) and the key at which the chunk begins. A cursor does not depend on the
+ * member that created it, and stays valid when that member restarts.
  */
 final class Chunks {
     private Chunks() {}
@@ -28,8 +28,8 @@ final class Chunks {
     }
 
     /**
-     * Writes a chunk to the state. The first chunk of a bucket replaces everything that the state contains of the
-     * bucket.
+     * Writes a chunk to the state. The first chunk of a bucket replaces all records and sessions that are stored for
+     * this bucket.
      */
     static void write(Chunk chunk, State state) {
         throw new TodoException("4B", "write a chunk; the first one replaces the bucket");

@@ -32,7 +32,8 @@ final class StatusPage {
     /**
      * Builds the page that begins with bucket {@code first}.
      *
-     * @param lastFailure returns why the latest attempt to pull a bucket failed; empty if it did not fail
+     * @param lastFailure maps a bucket id to the reason why the latest attempt to pull the bucket failed; the reason is
+     *     empty if the attempt did not fail
      */
     StatusReply build(GroupState group, RaftStatus raft, int first, IntFunction<String> lastFailure) {
         Config config = group.curConfig();

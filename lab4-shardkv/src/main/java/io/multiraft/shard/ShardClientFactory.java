@@ -19,8 +19,8 @@ public interface ShardClientFactory {
      * the bucket. If the deadline passes first, the reason in {@link io.multiraft.kv.KvResult.GaveUp} says so and names
      * the bucket.
      *
-     * @param configClient a client of the config servers. Only the new client uses it, and starts it in its own
-     *     {@code start} method.
+     * @param configClient a client of the config servers, used only by the returned client. The returned client must
+     *     start it in its own {@code start} method.
      */
     KvClient create(ConfigClient configClient, KvClientOptions options);
 }

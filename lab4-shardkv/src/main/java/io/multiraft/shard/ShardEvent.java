@@ -12,9 +12,9 @@ public sealed interface ShardEvent extends TraceEvent {
     /** The group lost a bucket and keeps a frozen copy for {@code nextGid} (0: no new owner yet). */
     record FrozeBucket(long gid, int bucket, long version, long nextGid) implements ShardEvent {}
 
-    /** The group received the last chunk of the bucket that {@code previousGid} lost with {@code version}. */
+    /** The group received the last chunk of a bucket that {@code previousGid} lost in configuration {@code version}. */
     record TookOverBucket(long gid, int bucket, long version, long previousGid) implements ShardEvent {}
 
-    /** The group deleted the frozen copy of a bucket that it lost with {@code version}. */
+    /** The group deleted the frozen copy of a bucket that it lost in configuration {@code version}. */
     record DeletedFrozenCopy(long gid, int bucket, long version) implements ShardEvent {}
 }

@@ -43,12 +43,12 @@ public record ShardOptions(
         }
     }
 
-    /** Returns these options with other options of the replicated service. */
+    /** Returns a copy in which {@code other} replaces the options of the replicated service. */
     public ShardOptions withService(ServiceOptions other) {
         return new ShardOptions(other, limits, configClient, pollInterval, chunkBytes, transferTimeout);
     }
 
-    /** Returns these options with another chunk size. Tests use small chunks so that a small bucket needs many. */
+    /** Returns a copy with another chunk size. Tests use a small size, so that even a small bucket has many chunks. */
     public ShardOptions withChunkBytes(int bytes) {
         return new ShardOptions(service, limits, configClient, pollInterval, bytes, transferTimeout);
     }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An application's state in memory. Another instance can start with its {@link #content}, as with a snapshot. A session
- * consists only of the sequence number of the client's last command.
+ * An application's state in memory. Its {@link #content} serves as a snapshot from which another instance can start. A
+ * session consists only of the sequence number of the client's last command.
  */
 public final class MemoryState implements State {
     private static final String RECORDS = "records";
@@ -48,7 +48,7 @@ public final class MemoryState implements State {
         return putCount;
     }
 
-    /** Adds a session of {@code client} to {@code scope}, unless the client has one there with a higher number. */
+    /** Adds a session of {@code client} to {@code scope}, unless its session there has a higher sequence number. */
     public void addSession(long scope, String client, long sequence) {
         mergeSession(scope, new StoredRecord(Keys.ofText(client), Keys.ofLong(sequence)));
     }

@@ -68,7 +68,7 @@ public final class SimulatedProcesses {
 
     // ---- processes --------------------------------------------------------------------------------------------------
 
-    /** Adds a process, which is down. {@code newNode} creates its node at each boot. */
+    /** Adds a process, which is down until {@link #boot} is called. {@code newNode} creates its node at each boot. */
     public void add(Address address, Supplier<Node> newNode) {
         processes.put(address, new SimulatedProcess(address, newNode));
     }
@@ -122,8 +122,9 @@ public final class SimulatedProcesses {
     }
 
     /**
-     * From now on, calls {@code newDelays} with the sender and the receiver of each request and reply. The result
-     * contains the delay of each copy that arrives, in microseconds. It is empty if the message is lost.
+     * From now on, calls {@code newDelays} with the sender and the receiver of each request and reply. The function
+     * returns one delay in microseconds for each copy of the message that arrives: an empty list drops the message, and
+     * several delays duplicate it.
      */
     public void delayMessages(BiFunction<Address, Address, List<Long>> newDelays) {
         delays = newDelays;

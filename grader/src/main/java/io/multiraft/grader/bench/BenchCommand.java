@@ -43,7 +43,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class BenchCommand implements Callable<Integer> {
+    /** The report compares the throughput in this many seconds at the start and at the end of the measurement. */
     private static final int COMPARED_SECONDS = 10;
+
     private static final CompletableFuture<Set<Integer>> NO_BUCKETS_MOVED = CompletableFuture.completedFuture(Set.of());
 
     @Spec
@@ -144,7 +146,7 @@ public final class BenchCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--clients, --seconds, --keys, --timeout and --rounds must be positive");
         } else if (warmUp().isNegative() || valueBytes < 0 || moves < 0) {
             throw new IllegalArgumentException("--warm-up, --value-size and --moves must not be negative");
-        } else if (against != null && (stages || moves > 0 || destinationOptions.isGiven())) {
+        } else if (against != null && (stages || moves > 0 || destinationOptions.isSpecified())) {
             throw new IllegalArgumentException(
                     "--against starts its own servers: use it without --stages, --moves, --servers, --config and --data");
         } else if (stages && json) {
@@ -160,7 +162,7 @@ public final class BenchCommand implements Callable<Integer> {
         Destination target = destinationOptions.destination();
         Implementations code = layers.loadRunnable(target.layers(), notice -> {});
         if (moves == 0) {
-            return run(target, code, 0, () -> NO_BUCKETS_MOVED);
+            return run(target, code, /* buckets= */ 0, () -> NO_BUCKETS_MOVED);
         }
         if (!(target instanceof Destination.Sharded sharded)) {
             throw new IllegalArgumentException(
@@ -221,7 +223,8 @@ public final class BenchCommand implements Callable<Integer> {
                 LoadClients other = against.start(otherCluster, Duration.ofSeconds(timeout));
                 TemporaryCluster labsCluster = new TemporaryCluster("labs");
                 LoadClients labs = LabClients.start(labsCluster, layers, clients, Duration.ofSeconds(timeout))) {
-            Comparison comparison = measureInTurns(prepareLoad(labs, 0), prepareLoad(other, 0));
+            Comparison comparison =
+                    measureInTurns(prepareLoad(labs, /* buckets= */ 0), prepareLoad(other, /* buckets= */ 0));
             if (json) {
                 out.println(Json.toIndentedText(comparison));
             } else {

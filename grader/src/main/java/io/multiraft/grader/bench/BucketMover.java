@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves buckets between the groups of a running cluster, one after the other, each to the group with the next higher
- * gid, or from the last group to the first.
+ * Moves buckets between the groups of a running cluster, one after the other. Each bucket goes to the group with the
+ * next higher gid; a bucket of the last group goes to the first group.
  */
 final class BucketMover implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Clients of etcd, which share one connection to its leader. They need only a few fields of etcd's messages, so these
- * are written and read by their numbers, as unknown fields of an empty message.
+ * Clients of etcd, which share one connection to its leader. They need only a few fields of etcd's messages, so they
+ * use no generated classes. They write and read each field by its number, as an unknown field of an empty message.
  */
 record EtcdClients(ManagedChannel channel, Duration timeout) implements LoadClients {
     private static final MethodDescriptor<Empty, Empty> PUT = method("KV/Put");

@@ -47,7 +47,7 @@ final class LoadGenerator {
      */
     void populateKeys() {
         AtomicInteger nextKey = new AtomicInteger();
-        Measurement measurement = new Measurement(System.nanoTime(), 0);
+        Measurement measurement = new Measurement(System.nanoTime(), /* seconds= */ 0);
         runClients(measurement, client -> {
             int key = nextKey.getAndIncrement();
             return key < workload.keyCount() && measurement.firstError == null ? Workload.put(key, value) : null;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * {@code grader/src/bench}, and is built only on demand. It runs in a separate class loader, because it needs other
  * versions of Netty and protobuf than the labs.
  *
- * @param store puts a key and a value, or gets the key if the value is null
+ * @param store a function that sends a put of a key and a value, or a get if the value is null
  */
 record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) implements LoadClients {
     /**
@@ -44,7 +44,7 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
         List<String> addresses = TemporaryCluster.freeAddresses(1).get(0);
         String members = String.join(",", addresses);
         List<String> java = new ArrayList<>(List.of(JavaCommand.executable()));
-        java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // as for the servers of the labs
+        java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // same JVM options as the labs
         java.addAll(List.of("-cp", jar.toString(), qualifiedName));
         cluster.start((index, data) -> Stream.concat(java.stream(), Stream.of(addresses.get(index), members, data))
                 .toList());
@@ -110,6 +110,6 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
 
     @Override
     public void close() {
-        // The connections end with the servers, and the threads with this process.
+        // The connections are closed when the servers stop. The threads end when this process exits.
     }
 }

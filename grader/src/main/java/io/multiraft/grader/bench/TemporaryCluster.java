@@ -30,7 +30,7 @@ final class TemporaryCluster implements AutoCloseable {
     private final Path folder;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
 
-    /** Creates a cluster of the system {@code name} without servers. All such clusters use the same disk. */
+    /** Creates a cluster for the system {@code name}, but starts no servers yet. All clusters use the same disk. */
     TemporaryCluster(String name) throws IOException {
         this.name = name;
         this.folder =
@@ -47,7 +47,11 @@ final class TemporaryCluster implements AutoCloseable {
                 SERVERS);
     }
 
-    /** Starts the servers. {@code command} is given the index of a server, from 0, and its data directory. */
+    /**
+     * Starts the servers.
+     *
+     * @param command returns the command line of a server, given its index (from 0) and its data directory
+     */
     void start(BiFunction<Integer, String, List<String>> command) {
         for (int i = 0; i < SERVERS; i++) {
             List<String> words = command.apply(i, folder.resolve("server-" + i).toString());
@@ -63,7 +67,7 @@ final class TemporaryCluster implements AutoCloseable {
         }
     }
 
-    /** The output of a server, which is kept until the next comparison. */
+    /** The file with a server's output. It is kept until the next comparison. */
     private Path logOf(int server) {
         return folder.resolveSibling(name + "-" + (server + 1) + ".log");
     }

@@ -38,7 +38,7 @@ final class ConfigChanges {
         this.gids = List.copyOf(system.groups().keySet());
     }
 
-    /** Lets the first groups join. If the configuration never changes after that, all groups join. */
+    /** Lets some random groups join. In a run without later configuration changes, all groups join. */
     void createFirstConfig() {
         boolean all = schedule.workload(ShardRun.CHANGE_INTERVAL) == 0;
         system.executeAndWait(ConfigCommands.join(system.addresses(all ? gids : randomSubset(gids))));
@@ -85,7 +85,7 @@ final class ConfigChanges {
         if (hasUnassignedBuckets) {
             List<Long> joined = joinedGids();
             List<Long> absent = absentGids();
-            // a Join distributes all buckets, so a group that has not joined is needed
+            // a Join assigns all buckets, but needs an absent group; if there is none, one group leaves first
             if (absent.isEmpty()) {
                 system.executeAndWait(ConfigCommands.leave(List.of(joined.get(0))));
                 absent = List.of(joined.get(0));

@@ -30,8 +30,8 @@ public final class ConfigCommandGenerator {
     private int lastPort;
 
     /**
-     * Creates a generator of commands for {@code groupCount} groups. Their gids begin with {@code gidBase + 1}. If
-     * {@code gidBase} is not 0, two groups have the same lowest 32 bits in their gids.
+     * Creates a generator of commands for {@code groupCount} groups. The lowest gid is {@code gidBase + 1}. If
+     * {@code gidBase} is not 0, the gids come in pairs that have the same lower 32 bits.
      */
     public ConfigCommandGenerator(int nBuckets, long gidBase, int groupCount) {
         this.nBuckets = nBuckets;

@@ -38,7 +38,7 @@ public final class ConfigRun extends ScheduledRun {
     /** Workload parameter: number of groups that join and leave. */
     public static final String GROUPS = "groups";
 
-    /** How long a run waits for the replies to all copies of a request. Then it compares them. */
+    /** How long a run waits for the replies to all copies of a request before it compares the replies. */
     private static final long COPY_REPLIES_TIMEOUT_MICROS = 5_000_000;
 
     private final Implementations implementations;

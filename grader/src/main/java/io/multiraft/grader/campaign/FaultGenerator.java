@@ -289,6 +289,10 @@ class FaultGenerator {
                 .as((node, survivingWritesPermille) -> new Effect.Crash(List.of(node), survivingWritesPermille));
     }
 
+    private static Effect crashLosingUnsyncedWrites(String target) {
+        return new Effect.Crash(List.of(target), 0);
+    }
+
     private static Arbitrary<Effect> slowDisk(int nodes) {
         return Combinators.combine(leaderOrAnyNode(nodes), between(10 * MS, 80 * MS))
                 .as((target, sync) -> new Effect.SlowDisk(List.of(target), sync));
@@ -394,7 +398,7 @@ class FaultGenerator {
     /** A server crashes, and restarts so quickly that the term has usually not changed. */
     private static Arbitrary<List<Fault>> quickRestart(int nodes) {
         return singleFault(
-                between(1 * MS, 40 * MS), leaderOrAnyNode(nodes).map(target -> new Effect.Crash(List.of(target), 0)));
+                between(1 * MS, 40 * MS), leaderOrAnyNode(nodes).map(FaultGenerator::crashLosingUnsyncedWrites));
     }
 
     /** The given servers crash at the same time, and restart at different times. */
@@ -413,13 +417,14 @@ class FaultGenerator {
     }
 
     /**
-     * A leader that has just appended an entry reaches at most one peer, and soon after that crashes or is isolated.
+     * Just after a leader has appended an entry, its messages reach at most one peer. Soon after that, the leader
+     * crashes or is isolated.
      */
     private Arbitrary<List<Fault>> leaderReachesOnePeer(int nodes) {
         return Combinators.combine(startTime(), anyNode(nodes), duration(), duration())
                 .as((at, peer, cutTime, outageTime) -> {
                     Effect outage = hasCrashes
-                            ? new Effect.Crash(List.of(TRIGGERING_NODE), 0)
+                            ? crashLosingUnsyncedWrites(TRIGGERING_NODE)
                             : Effect.Cut.twoWay(List.of(TRIGGERING_NODE), List.of(NOT_TRIGGERING_NODE));
                     return List.of(
                             when(at, 3_000 * MS, RaftTriggerEvents.LEADER_APPENDED, reachOnly(peer, cutTime)),
@@ -432,7 +437,7 @@ class FaultGenerator {
     }
 
     private static Fault when(long atMicros, long forMicros, String event, Fault then) {
-        return new Fault(atMicros, forMicros, new Effect.When(event, 0, then));
+        return new Fault(atMicros, forMicros, new Effect.When(event, /* skip= */ 0, then));
     }
 
     /** The triggering node can send messages only to {@code peer}. */
@@ -468,8 +473,7 @@ class FaultGenerator {
                     List<Fault> faults = new ArrayList<>();
                     for (int i = 0; i < 4; i++) {
                         long begin = at + i * (800 * MS);
-                        Fault crash =
-                                new Fault(15 * MS, downtimes.get(i), new Effect.Crash(List.of(TRIGGERING_NODE), 0));
+                        Fault crash = new Fault(15 * MS, downtimes.get(i), crashLosingUnsyncedWrites(TRIGGERING_NODE));
                         faults.add(when(
                                 begin, 800 * MS, RaftTriggerEvents.LEADER_ELECTED, reachOnly(peers.get(i), 400 * MS)));
                         faults.add(when(begin, 800 * MS, RaftTriggerEvents.LEADER_APPENDED, crash));

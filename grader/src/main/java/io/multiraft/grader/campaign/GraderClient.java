@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A key-value client that belongs to the grader. It sends requests directly to the servers, so that they can be tested
- * without the client under test. It sends each command only once, as in step 2A, or retries it with the same sequence
- * number. Some requests go to a random server, which may be the wrong one. If a client retries, it also sends late
- * copies of some commands: by then, there may be another leader, or the bucket may have another owner.
+ * A key-value client that belongs to the grader. It sends requests directly to the servers, so that the servers can be
+ * tested without the client under test. It either sends each command only once, as in step 2A, or retries it with the
+ * same sequence number. Some requests go to a random server, which may be the wrong one. A client that retries also
+ * sends late copies of some commands. When a copy arrives, the leader or the owner of the bucket may have changed.
  *
  * @param <R> type of the requests
  */
@@ -33,7 +33,7 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x53574952;
 
-    /** How many of 1,000 requests the clients of a random run send to a random server although the leader is known. */
+    /** In a random run, how many of 1,000 requests are sent to a random server although the leader is known. */
     static final int MISROUTED_PERMILLE = 200;
 
     /** A client that does not retry gives up after this time. */
@@ -179,7 +179,7 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
 
         /** Sends a delayed duplicate of the request, and ignores the reply. */
         private void sendLateCopy() {
-            GraderClient.this.send(receiver(command, 300), request, reply -> {});
+            GraderClient.this.send(receiver(command, /* randomPermille= */ 300), request, reply -> {});
         }
 
         private void onReply(KvReply reply) {

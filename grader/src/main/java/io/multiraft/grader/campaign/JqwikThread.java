@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import net.jqwik.api.sessions.JqwikSession;
 
 /**
- * The thread on which all jqwik generators run. They need a session, only one thread of a process can have a session at
- * a time, and generators must be created again for each session. Therefore this thread opens one session and keeps it.
+ * The thread on which all jqwik generators run. Generators need a jqwik session, and must be created again for each
+ * session. Only one thread of a process can have a session at a time. So this thread opens one session and keeps it.
  */
 final class JqwikThread {
     private static final ExecutorService EXECUTOR = Executors.newSingleThreadExecutor(task -> {

@@ -20,7 +20,7 @@ final class KvFaultGenerator extends FaultGenerator {
     static final String FOLLOWERS = "followers";
 
     KvFaultGenerator(KvProfile profile) {
-        super(profile.methods(), profile.faultTriggeringEvents(), true, profile.hasCrashes());
+        super(profile.methods(), profile.faultTriggeringEvents(), /* hasCommands= */ true, profile.hasCrashes());
     }
 
     @Override

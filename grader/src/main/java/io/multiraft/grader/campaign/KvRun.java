@@ -20,7 +20,7 @@ import java.util.Map;
 public final class KvRun extends StoreRun {
 
     /** Workload parameter: 1 if each {@link GraderClient} retries its commands. */
-    public static final String RETRY_COMMANDS = "insistent";
+    public static final String RETRY_COMMANDS = "retryCommands";
 
     private final Implementations implementations;
     private final ReplicaGroup group;
@@ -73,10 +73,9 @@ public final class KvRun extends StoreRun {
 
     @Override
     KvCaller addClientUnderTest(Address address) {
-        return ClientNode.ofStore(
-                        simulation,
-                        address,
-                        () -> implementations.kvClient().create(group.servers(), KvClientOptions.DEFAULT))::execute;
+        var client = ClientNode.ofStore(
+                simulation, address, () -> implementations.kvClient().create(group.servers(), KvClientOptions.DEFAULT));
+        return client::execute;
     }
 
     @Override

@@ -84,7 +84,7 @@ public final class KvSchedules {
     private Map<String, Long> randomWorkload(SimRandom random) {
         Map<String, Long> workload = new LinkedHashMap<>();
         workload.put(KvRun.CLIENTS, 2L + random.nextInt(3));
-        // without retries, all clients are clients of the grader, because the client under test retries its commands
+        // the client under test always retries, so a run without retries uses only the grader's clients (9 means all)
         workload.put(KvRun.GRADER_CLIENTS, profile.hasRetries() ? random.nextInt(3) : 9L);
         long[] thinkTimes = {30 * MS, 80 * MS, 200 * MS};
         workload.put(KvRun.THINK_TIME, thinkTimes[random.nextInt(thinkTimes.length)]);

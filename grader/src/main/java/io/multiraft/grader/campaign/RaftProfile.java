@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The faults and workload that the random schedules of each step of lab 1 may contain. A step is only tested with what
- * it has to handle, so that a missing later step does not cost points.
+ * it has to handle, so that it loses no points if later steps are not implemented yet.
  */
 public enum RaftProfile {
     /** 1A: no commands and no crashes. */

@@ -163,9 +163,10 @@ public final class RaftRun extends ScheduledRun {
 
     @Override
     void checkFinalState() {
-        simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor checks the rest of the run
+        simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
     }
 
+    /** Proposes a final command to each server: one that must be committed to show that the group has recovered. */
     private void proposeFinalCommand() {
         for (Address member : group.servers()) {
             simulation.submit(
@@ -183,7 +184,7 @@ public final class RaftRun extends ScheduledRun {
         }
     }
 
-    /** Whether a command was accepted in the latest term that had a leader, so that it should be committed soon. */
+    /** Whether the latest leader has accepted a final command. If so, that command should be committed soon. */
     private boolean isFinalCommandAccepted() {
         return finalIndex > 0 && finalTerm >= group.monitor().leaderTerm();
     }

@@ -88,7 +88,7 @@ public abstract class ScheduledRun {
         // by default, there is no other workload
     }
 
-    /** Waits after all faults have ended, until the servers are able to complete all commands. */
+    /** Called after all faults have ended. Waits until the servers are able to complete all commands. */
     void awaitRecovery() {
         // by default, it is enough that the clients receive their results
     }
@@ -205,7 +205,7 @@ public abstract class ScheduledRun {
         return String.format(Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6);
     }
 
-    /** A measure of progress. A system whose progress does not reach a new maximum for a long time is stalled. */
+    /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */
     long progress() {
         return groups().stream().mapToLong(ReplicaGroup::progress).sum();
     }

@@ -184,8 +184,8 @@ final class ShardFaultGenerator {
     }
 
     /**
-     * A short delay: at its end, a command that was proposed at its beginning is not committed yet, or has only just
-     * been committed.
+     * A delay that is so short that a command proposed at the trigger event is not committed yet, or has only just been
+     * committed.
      */
     private static Arbitrary<Long> shortDelay() {
         return Arbitraries.of(0L, 200L, 200L, 1_000L, 3 * MS);

@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * A run of the sharded store, in which buckets may move between groups while there are faults. After that, each bucket
- * gets an owner if it has none, and the configuration does not change any more. Then all groups must receive their
- * buckets.
+ * A run of the sharded store, in which buckets may move between groups while there are faults. After the faults, each
+ * bucket gets an owner if it has none, and the configuration does not change any more. Then all groups must receive
+ * their buckets.
  */
 public final class ShardRun extends StoreRun {
 
@@ -53,7 +53,10 @@ public final class ShardRun extends StoreRun {
     private static final List<String> KEYS =
             List.of("a0", "a1", "a2", "a3", "a4", "a5", "m0", "m1", "m2", "m3", "AaAa", "BBBB", "");
 
-    /** How long a run waits until all frozen copies are deleted. The handout demands 20 s, but here it is only a limit. */
+    /**
+     * How long a run waits until all frozen copies are deleted. This is longer than the 20 s that the handout demands,
+     * because a random run only checks that the copies are deleted eventually.
+     */
     private static final long GARBAGE_TIMEOUT_MICROS = 30_000_000;
 
     private static final int CONFIG_SERVERS = 3;
@@ -93,7 +96,8 @@ public final class ShardRun extends StoreRun {
 
     @Override
     KvCaller addGraderClient(Address address, long clientId) {
-        return new GraderClient<>(simulation, address, system, clientId, true, GraderClient.MISROUTED_PERMILLE);
+        return new GraderClient<>(
+                simulation, address, system, clientId, /* retries= */ true, GraderClient.MISROUTED_PERMILLE);
     }
 
     @Override

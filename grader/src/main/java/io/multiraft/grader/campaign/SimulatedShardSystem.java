@@ -113,7 +113,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         List<Address> servers = IntStream.rangeClosed(1, size)
                 .mapToObj(number -> new Address(prefix + number))
                 .toList();
-        RaftMonitor monitor = new RaftMonitor(simulation, size, false);
+        RaftMonitor monitor = new RaftMonitor(simulation, size, /* checkDurability= */ false);
         ReplicaGroup group = new ReplicaGroup(servers, monitor);
         simulation.addObserver(new GroupObserver(servers, monitor));
         simulation.addObserver(new GroupObserver(servers, new StateOracle()));
@@ -363,8 +363,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     /**
      * Creates a violation for a system that makes no progress, or not enough. If a group waits for a bucket and the
-     * previous owner has no frozen copy of it, this is the reason, and the violated property is {@link
-     * Property#HANDOVER}.
+     * previous owner has no frozen copy of it, the missing copy is reported as the cause. The violated property is then
+     * {@link Property#HANDOVER}.
      *
      * @param problem a sentence that says what has not happened
      */
@@ -420,7 +420,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return description.toString();
     }
 
-    /** Explains only one bucket for each previous owner, because the report cuts off long messages. */
+    /**
+     * Describes a group's configuration version and the buckets for which it waits. Explains only one bucket for each
+     * previous owner, because the report cuts off long messages.
+     */
     private String describe(StatusReply status) {
         Map<Long, List<BucketState>> byPreviousOwner = status.getBucketsList().stream()
                 .filter(bucket -> bucket.getStatus() == BucketStatus.PULLING)

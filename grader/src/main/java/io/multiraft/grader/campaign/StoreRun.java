@@ -35,7 +35,7 @@ abstract class StoreRun extends ScheduledRun {
     private final List<String> keys;
     private final int appendOnlyKeyCount;
 
-    /** Sends commands after all faults have ended; null before. */
+    /** Sends commands after all faults have ended; null until the first of these commands. */
     private RandomClient finalClient;
 
     /**

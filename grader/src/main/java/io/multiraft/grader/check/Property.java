@@ -49,7 +49,7 @@ public enum Property {
     AVAILABILITY("A bucket is served without interruption unless it moves, and its move does not wait for "
             + "other buckets."),
 
-    RPC_BUDGET("No more messages are sent than necessary."),
+    RPC_BUDGET("No more messages are sent than necessary, and none are delayed without need."),
 
     SIZE_BUDGET("Messages and stored data stay within their size limits, and obsolete data is deleted."),
 

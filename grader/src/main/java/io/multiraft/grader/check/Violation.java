@@ -10,7 +10,7 @@ public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Property property;
-    private final Property consequence;
+    private final Property alsoViolated;
     private transient ExplainedHistory history;
 
     private static String asSentence(String text) {
@@ -25,12 +25,12 @@ public final class Violation extends RuntimeException {
     /**
      * A violation of {@code property}, with another property that the same event has violated.
      *
-     * @param consequence the other property; null if there is none
+     * @param alsoViolated the other property; null if there is none
      */
-    public Violation(Property property, Property consequence, String facts) {
+    public Violation(Property property, Property alsoViolated, String facts) {
         super(asSentence(facts));
         this.property = property;
-        this.consequence = consequence;
+        this.alsoViolated = alsoViolated;
     }
 
     /**
@@ -43,14 +43,14 @@ public final class Violation extends RuntimeException {
         unless(holds, property, null, facts);
     }
 
-    /** Like the method above; {@code consequence} is another property that the same event has violated, or null. */
-    public static void unless(boolean holds, Property property, Property consequence, Supplier<String> facts) {
+    /** Like the method above; {@code alsoViolated} is another property that the same event has violated, or null. */
+    public static void unless(boolean holds, Property property, Property alsoViolated, Supplier<String> facts) {
         if (!holds) {
-            throw new Violation(property, consequence, facts.get());
+            throw new Violation(property, alsoViolated, facts.get());
         }
     }
 
-    /** Adds the history of the clients, whose results contradict each other. */
+    /** Attaches the history of client operations whose results contradict each other. */
     public Violation withHistory(ExplainedHistory newHistory) {
         history = newHistory;
         return this;
@@ -62,8 +62,8 @@ public final class Violation extends RuntimeException {
     }
 
     /** Another property that the same event has violated; empty if there is none. */
-    public Optional<Property> consequence() {
-        return Optional.ofNullable(consequence);
+    public Optional<Property> alsoViolated() {
+        return Optional.ofNullable(alsoViolated);
     }
 
     /** The history of the clients, if it was added with {@link #withHistory}. */

@@ -158,7 +158,7 @@ public final class ClassGrading {
         } else if (outcome.timedOut()) {
             return withoutPoints(submission, Status.TIMED_OUT, "the tests reached the time limit", codeHash, settings);
         } else if (outcome.exitCode() == 1) {
-            // lines that begin with "lab: " concern this machine: for example, that it has no sandbox
+            // drop the lines that begin with "lab: ": they are about this machine, for example its missing sandbox
             String errors = outcome.messages().replaceAll("(?m)^lab: .*\\R", "");
             return compileErrorResult(submission, errors, codeHash, settings);
         }
@@ -170,7 +170,10 @@ public final class ClassGrading {
                 settings);
     }
 
-    /** The reason names missing files of the skeleton, because they are a likely cause of the errors. */
+    /**
+     * The result for code that does not compile. If files of the skeleton are missing, the result names them, because
+     * they are a likely cause of the errors.
+     */
     private SubmissionResult compileErrorResult(String submission, String errors, String codeHash, Settings settings) {
         String module = Layer.firstOf(lab).module();
         Path sources = results.sources(lab).resolve(submission).resolve(module);

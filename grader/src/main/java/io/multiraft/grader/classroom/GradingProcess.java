@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs {@code ./lab grade} in a process of its own, so that no submission can stop the grading of the others. The
- * process is ended after a time limit, and only the beginning of its messages is kept.
+ * process is killed after a time limit, and only the beginning of its standard error is kept.
  */
 final class GradingProcess {
     private static final int MAX_MESSAGE_BYTES = 20_000;
@@ -42,7 +42,7 @@ final class GradingProcess {
     record Outcome(Optional<GradeReport> report, boolean timedOut, int exitCode, String messages) {}
 
     /**
-     * Sets what the processes of all submissions have in common.
+     * Takes the parameters that are the same for all submissions.
      *
      * @param home root of this repository
      */
@@ -64,7 +64,7 @@ final class GradingProcess {
                 command.addAll(arguments(lab, name, settings, reportFile));
                 command.add("@" + seedOption.toAbsolutePath());
                 if (settings.isolated()) {
-                    // the limit of this process must be reached first
+                    // the child gets a longer time limit, so that timeLimit, which run() enforces, is reached first
                     command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
                     command.addAll(List.of("--sandbox", sandbox.name()));
                 }
@@ -78,7 +78,10 @@ final class GradingProcess {
         }
     }
 
-    /** A process that judges the runs itself needs the optimising JIT compiler, above all for its fast SHA-256. */
+    /**
+     * With isolation, the process judges the runs of other processes. It then needs the optimising JIT compiler, above
+     * all for a fast SHA-256.
+     */
     private List<String> javaOptions(Settings settings) {
         return List.of(
                 "-XX:TieredStopAtLevel=" + (settings.isolated() ? 4 : 1),
@@ -122,7 +125,7 @@ final class GradingProcess {
             end(process);
             int exitCode = process.waitFor();
             if (shuttingDown) {
-                throw new CancellationException("the grading was cancelled"); // there must be no result
+                throw new CancellationException("the grading was cancelled"); // so that no result is stored
             }
             boolean hasReport = ended && Files.size(reportFile) > 0;
             return new Outcome(

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * lab1/sources/NAME/          the code that was graded, as a repository
  * </pre>
  *
- * <p>Several processes may write to the folder at the same time, also on different machines. Each JSON file is complete
- * at any time.
+ * <p>Several processes may write to the folder at the same time, also on different machines. Each JSON file is replaced
+ * atomically.
  */
 public final class ResultFolder {
     private static final String JSON = ".json";

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What was noticed when the results of several machines were collected.
+ * The problems that were found when the results of several machines were merged.
  *
  * @param missing submissions without a result, or for which the grader failed, for example {@code lab1: alice}
  * @param conflicts submissions with two different results, of which the first was kept
@@ -59,7 +59,7 @@ public record ResultMerge(List<String> missing, List<String> conflicts) {
         if (!Files.isDirectory(source)) {
             return;
         }
-        if (Files.exists(target)) { // it belongs to the result that is replaced
+        if (Files.exists(target)) { // this folder holds the code of the result that is being replaced
             MoreFiles.deleteRecursively(target, RecursiveDeleteOption.ALLOW_INSECURE);
         }
         try (Stream<Path> paths = Files.walk(source)) {

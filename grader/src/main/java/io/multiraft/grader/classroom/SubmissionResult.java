@@ -19,7 +19,8 @@ import java.util.Locale;
  * @param settings what else the result depends on
  * @param report points and failures; null if the grader has written none
  * @param why reason given to {@code ./lab class regrade}; null if {@code ./lab class grade} has created this result
- * @param earlier the results that {@code ./lab class regrade} has replaced, newest first; in them, this list is empty
+ * @param earlier the results that {@code ./lab class regrade} has replaced, newest first; their own {@code earlier}
+ *     lists are empty
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SubmissionResult(
@@ -75,7 +76,7 @@ public record SubmissionResult(
      * What a result depends on, except for the code.
      *
      * @param seed number from which all random faults follow
-     * @param isolated whether the code was kept away from the process that judges it
+     * @param isolated whether the code and the grader that judges it ran in separate processes
      * @param schedules total number of runs of the randomized and model-based tests
      * @param grader hash of the grader and its tests
      */
@@ -98,7 +99,7 @@ public record SubmissionResult(
     }
 
     /**
-     * Whether the submission need not be graded again if its code has the hash {@code currentHash}. A result of
+     * Whether this result still applies to the submission, whose code now has the hash {@code currentHash}. A result of
      * {@code ./lab class regrade} stays valid even if the settings have changed.
      */
     boolean isStillValid(String currentHash, Settings currentSettings) {
@@ -109,7 +110,7 @@ public record SubmissionResult(
                                 && currentSettings.equals(settings)));
     }
 
-    /** This result as the successor of {@code replaced}, which is kept. */
+    /** A copy of this result that replaces {@code replaced} and keeps it in {@link #earlier}. */
     SubmissionResult replacing(SubmissionResult replaced, String whyAgain) {
         List<SubmissionResult> all = new ArrayList<>();
         all.add(replaced.with(replaced.why, List.of()));

@@ -111,6 +111,7 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
+    /** Checks one history and prints its row. Returns whether the result is as expected. */
     private boolean check(Case testCase, DiagramWriter diagrams) {
         RecordedHistories.ExpectedVerdict expected = testCase.expected();
         CheckedHistory<?, ?, ?> checked =

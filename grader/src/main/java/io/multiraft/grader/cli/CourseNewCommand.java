@@ -60,7 +60,7 @@ final class CourseNewCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** The first labs, up to the one that the option names. */
+    /** The labs that {@code --labs} selects: from lab 1 up to and including the last one of its range. */
     private List<String> labs(List<String> all) {
         if (all.isEmpty()) {
             throw new IllegalArgumentException(

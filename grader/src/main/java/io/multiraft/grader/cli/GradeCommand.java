@@ -118,7 +118,8 @@ final class GradeCommand implements Callable<Integer> {
                             + " min. Use --time-limit to allow more time.");
             return ExitCode.FAILURE;
         }
-        if (sandbox.isEmpty()) { // ./lab replay would run the code of this failure without isolation
+        // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
+        if (sandbox.isEmpty()) {
             savedProgress.recordFailure(report.get(), layers.choice());
         }
         return publish(report.get(), (System.nanoTime() - startNanos) / 1e9, savedProgress);
@@ -128,7 +129,8 @@ final class GradeCommand implements Callable<Integer> {
     private int publish(GradeReport report, double seconds, ProgressFile savedProgress) {
         new TextReport(spec.commandLine().getOut(), LabHome.path(), coverage).print(report, seconds);
 
-        if (schedules == null) { // with fewer schedules, a passed test says less
+        // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
+        if (schedules == null) {
             savedProgress.recordResults(report);
         }
         if (json != null) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints hints, one level more each time. */
+/** Prints a hint. Each repetition of the command reveals one more level of the hint. */
 @Command(
         name = "hint",
         headerHeading = "Example: ./lab hint%n%n",

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Options for code that may try to cheat or to do harm. */
+/** Options for grading untrusted code, which may try to cheat or to do harm. */
 final class IsolationOptions {
     private static final int MIN_SECRET_BYTES = 16;
     private static final int DEFAULT_TIME_LIMIT_MINUTES = 60;
@@ -100,8 +100,8 @@ final class IsolationOptions {
     }
 
     /**
-     * Creates the object that starts the processes of the code under test; empty without {@code --isolated}. Prints a
-     * warning if bubblewrap should protect these processes, but does not work.
+     * Creates the sandbox that starts the processes of the code under test; empty without {@code --isolated}. Prints a
+     * warning if these processes should be confined with bubblewrap, but bubblewrap does not work.
      */
     Optional<Sandbox> sandbox(PrintWriter err) {
         Sandbox.Mode chosen = mode();

@@ -62,7 +62,7 @@ public final class Lab implements Callable<Integer> {
         }
         try {
             System.exit(run(args));
-        } catch (VirtualMachineError e) { // otherwise, the exit code would say that points were lost
+        } catch (VirtualMachineError e) { // if it were not caught, the exit code would be that of failed tests
             System.err.println("lab: internal error: " + e);
             System.exit(ExitCode.INTERNAL_ERROR);
         }
@@ -88,8 +88,8 @@ public final class Lab implements Callable<Integer> {
     }
 
     /**
-     * A parser of the command {@code name} only, because reading the annotations of all commands takes longer than most
-     * commands. If there is no such command, the parser of all commands, which suggests similar names.
+     * Returns a parser for the command {@code name} only, because reading the annotations of all commands takes longer
+     * than running most of them. If there is no such command, returns the full parser, which suggests similar names.
      */
     private static CommandLine commandLineFor(String name) {
         return COMMANDS.stream()
@@ -137,7 +137,10 @@ public final class Lab implements Callable<Integer> {
         return ExitCode.INTERNAL_ERROR;
     }
 
-    /** Whether this program rejected an argument. An exception of a library would be a bug in this program. */
+    /**
+     * Whether this program threw {@code exception} itself, to reject the user's input. If a library threw it, this
+     * program has a bug.
+     */
     private static boolean isThrownByLab(Exception exception) {
         StackTraceElement[] trace = exception.getStackTrace();
         return trace.length > 0 && trace[0].getClassName().startsWith("io.multiraft.");
@@ -163,7 +166,10 @@ public final class Lab implements Callable<Integer> {
         return command.subcommands().isEmpty() ? exception.getMessage() : missingSubcommand(command);
     }
 
-    /** What to add to a command that only groups others, such as {@code ./lab kv}, with the example from its help. */
+    /**
+     * The error message for a command that was entered without its subcommand, such as {@code ./lab kv}. It lists the
+     * subcommands and quotes the example from the help.
+     */
     private static String missingSubcommand(CommandSpec command) {
         String names = String.join(", ", command.subcommands().keySet()).replaceFirst(", (?=\\w+$)", " or ");
         String example = command.usageMessage().headerHeading().replaceFirst("(?s)^Example: (.*?)%n.*", "$1");

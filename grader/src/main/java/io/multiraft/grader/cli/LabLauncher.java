@@ -11,8 +11,8 @@ final class LabLauncher {
     private LabLauncher() {}
 
     /**
-     * The command line of {@code ./lab} without arguments, with the JVM and class path of this process and options for
-     * a fast start.
+     * The command line that starts {@code ./lab}; the caller appends the arguments. It uses the JVM and class path of
+     * this process, and JVM options for a fast start.
      */
     static List<String> command() {
         return JavaCommand.of(

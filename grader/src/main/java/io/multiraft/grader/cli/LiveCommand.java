@@ -59,8 +59,8 @@ final class LiveCommand {
     }
 
     /**
-     * Runs the servers and prints the report. Returns the exit code. All layers are compiled and examined here, so that
-     * errors are printed only once and the server processes start quickly.
+     * Runs the servers and prints the report. Returns the exit code. This process compiles all layers and scans their
+     * bytecode beforehand, so that errors are printed only once and the server processes start quickly.
      */
     private int run(LiveOptions options, boolean isSharded) {
         int seconds = options.seconds();

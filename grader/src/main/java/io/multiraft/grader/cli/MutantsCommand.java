@@ -145,7 +145,7 @@ final class MutantsCommand implements Callable<Integer> {
     }
 
     private void print(MutantResult mutant) {
-        String facts = switch (mutant.status()) {
+        String details = switch (mutant.status()) {
             case KILLED ->
                 mutant.property() + " in " + mutant.tests().get(mutant.tests().size() - 1);
             case SURVIVED -> "expected " + joinWithOr(mutant.expected());
@@ -156,7 +156,7 @@ final class MutantsCommand implements Callable<Integer> {
                                 .collect(Collectors.joining(", "));
             case BAD_PATCH -> pathOfPatch(mutant.lab(), mutant.id()) + " " + mutant.reason();
         };
-        print(mutant.status(), mutant.lab(), mutant.id(), mutant.schedules(), mutant.seconds(), facts);
+        print(mutant.status(), mutant.lab(), mutant.id(), mutant.schedules(), mutant.seconds(), details);
     }
 
     // ---- variants -------------------------------------------------------------------------------------------------
@@ -174,14 +174,14 @@ final class MutantsCommand implements Callable<Integer> {
     }
 
     private void print(VariantResult variant) {
-        String facts = switch (variant.status()) {
+        String details = switch (variant.status()) {
             case CLEAN -> "passed all tests";
             case FALSE_ALARM ->
                 "correct, but failed " + variant.falseAlarms().size()
                         + (variant.falseAlarms().size() == 1 ? " test" : " tests");
             case BAD_PATCH -> pathOfPatch(variant.lab(), variant.id()) + " " + variant.reason();
         };
-        print(variant.status(), variant.lab(), variant.id(), variant.schedules(), variant.seconds(), facts);
+        print(variant.status(), variant.lab(), variant.id(), variant.schedules(), variant.seconds(), details);
         for (VariantReport.FalseAlarm alarm : variant.falseAlarms()) {
             printLine("      " + alarm.test() + " (seed " + alarm.seed() + "): "
                     + (alarm.property() == null ? "" : alarm.property() + ": ") + alarm.message());
@@ -190,9 +190,9 @@ final class MutantsCommand implements Callable<Integer> {
 
     // ---- mutants and variants -------------------------------------------------------------------------------------
 
-    private void print(Object status, String lab, String id, long schedules, double seconds, String facts) {
+    private void print(Object status, String lab, String id, long schedules, double seconds, String details) {
         printLine(String.format(
-                Locale.ROOT, "%-14s %-44s %5d runs %6.1f s  %s", status, lab + "/" + id, schedules, seconds, facts));
+                Locale.ROOT, "%-14s %-44s %5d runs %6.1f s  %s", status, lab + "/" + id, schedules, seconds, details));
     }
 
     private void printSummary(long startNanos, String summary) {

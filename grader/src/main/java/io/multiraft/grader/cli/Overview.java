@@ -48,7 +48,7 @@ final class Overview {
 
     private Overview() {}
 
-    /** Where the student is and what to do next, followed by the commands. */
+    /** The student's current step and the command to enter next, followed by the list of commands. */
     static String text() {
         return new ProgressFile(LabHome.path())
                         .currentStep(new TestCatalogue().all())
@@ -57,7 +57,7 @@ final class Overview {
                 + (Skeleton.labs(LabHome.path()).isEmpty() ? withoutInstructors(COMMANDS) : COMMANDS);
     }
 
-    /** In a student's repository, the commands for instructors do not work. */
+    /** Removes the commands for instructors, which do not work in a student's repository. */
     private static String withoutInstructors(String commands) {
         return commands.replaceFirst("(?s)Instructors\n.*?\n\n", "");
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Carries patches of an old version of the reference over to the current one. */
+/** Rebases patches that were written for an older version of the reference onto the current version. */
 @Command(
         name = "rebase-patches",
         headerHeading = "Example: ./lab rebase-patches HEAD --dir grader/src/test/mutants%n%n",

@@ -63,7 +63,7 @@ final class ReplayCommand implements Callable<Integer> {
     @Mixin
     private AllLayerOptions layers;
 
-    @SuppressWarnings("UnusedVariable") // the only format; the option exists for scripts
+    @SuppressWarnings("UnusedVariable") // text is the only format; the option exists for scripts
     @Option(names = "--text", description = "Print the trace as text. This is the default.")
     private boolean text;
 
@@ -86,14 +86,15 @@ final class ReplayCommand implements Callable<Integer> {
         ImplementationChoice choice = layers.choice();
         if (file == null && test == null) {
             LastFailure failure = useLastFailure();
-            choice = layers.isGiven() ? choice : failure.implementation();
+            choice = layers.isSpecified() ? choice : failure.implementation();
         }
         StoredSchedule stored = file == null ? null : readSchedule();
         TestCase testCase = testCase(stored == null ? test : stored.test());
         RunInput input = stored == null
                 ? new RunInput.Seed(Optional.ofNullable(seed).orElseGet(testCase::firstSeed))
                 : new RunInput.Scheduled(stored.schedule());
-        Grading grading = new Grading(LabHome.path(), choice, input.seed(), 1, (completed, total, events) -> {});
+        int jobs = 1;
+        Grading grading = new Grading(LabHome.path(), choice, input.seed(), jobs, (completed, total, events) -> {});
         try (TemporaryFolder folder = new TemporaryFolder("lab-replay")) {
             Path trace = folder.path().resolve("run.trace.txt");
             RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions());
@@ -134,7 +135,7 @@ final class ReplayCommand implements Callable<Integer> {
         return failure;
     }
 
-    /** With {@code --debug}: options that let the JVM wait for a debugger, which may then pause it for any time. */
+    /** With {@code --debug}: JVM options that wait for a debugger and disable the timeouts. Otherwise empty. */
     private List<String> debuggerOptions() {
         if (debugPort == null) {
             return List.of();

@@ -30,7 +30,7 @@ final class TestCommand {
     @Spec
     private CommandSpec spec;
 
-    /** Writes the source file of a new test, which already runs and only has to be changed. */
+    /** Writes the source file of a new test. The file contains a working example for the instructor to adapt. */
     @Command(
             name = "new",
             headerHeading = EXAMPLE,

@@ -23,12 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Does what the most frequent commands do, once after each build. The launcher records which classes this loads, and
- * puts them into an archive from which Java starts faster (class data sharing). As a side effect, the compiled
- * reference is in the cache before the first server needs it.
+ * Exercises the code of the most frequent commands, once after each build. The launcher records which classes this run
+ * loads, and puts them into an archive from which Java starts faster (class data sharing). As a side effect, the
+ * compiled reference is in the cache before the first server needs it.
  */
 final class TrainingRun {
-    /** A contributor may have added a bug to the reference, which must not block the launcher. */
+    /** Time limit of the run, so that a bug in the reference cannot block the launcher. */
     private static final int TIMEOUT_SECONDS = 60;
 
     private TrainingRun() {}
@@ -51,15 +51,18 @@ final class TrainingRun {
 
     private static void grade(ImplementationChoice choice) {
         List<TestCase> tests = new TestCatalogue().select(List.of("1A"));
-        GradeReport report =
-                new Grading(LabHome.path(), choice, 1, 1, (completed, total, events) -> {}).grade(tests, 1, true);
+        long seed = 1;
+        int jobs = 1;
+        Grading grading = new Grading(LabHome.path(), choice, seed, jobs, (completed, total, events) -> {});
+        GradeReport report = grading.grade(tests, /* randomRuns= */ 1, /* brief= */ true);
         Json.toIndentedText(report);
     }
 
     private static void useCluster(ImplementationChoice choice, Path folder) {
         OptionalInt one = OptionalInt.of(1);
-        LocalCluster cluster =
-                LocalCluster.loadOrCreate(folder, new LocalCluster.Shape(one, one, one, OptionalInt.empty()), 0);
+        int anyFreePort = 0;
+        LocalCluster cluster = LocalCluster.loadOrCreate(
+                folder, new LocalCluster.Shape(one, one, one, OptionalInt.empty()), anyFreePort);
         PrintWriter silent = new PrintWriter(Writer.nullWriter());
         ForegroundServers servers = new ForegroundServers(silent, silent, false);
         cluster.open(new Implementations(new LayerCompiler(LabHome.path()).compile(choice, cluster.layers())), servers);

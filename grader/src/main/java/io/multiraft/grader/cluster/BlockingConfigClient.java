@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
-/** A blocking client of the config servers, for commands on the command line: executes one command at a time. */
+/** A blocking client of the config servers, for the command line. It executes one command at a time. */
 public final class BlockingConfigClient implements AutoCloseable {
     private final ClientHost<ConfigClient> clients;
 

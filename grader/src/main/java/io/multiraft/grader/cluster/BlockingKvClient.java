@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A blocking client of the key-value store, for the command line. It executes one operation at a time. */
 public final class BlockingKvClient implements AutoCloseable {
-    /** How long to wait after the timeout for a client that should have given up by itself. */
+    /** The client should give up by itself at the timeout. If it does not, the wait ends this much later. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
     private final ClientHost<KvClient> clients;

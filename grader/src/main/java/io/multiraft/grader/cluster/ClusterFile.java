@@ -27,7 +27,7 @@ import java.util.TreeMap;
  *
  * @param kv addresses of the servers of the single group, in the order of their ids; null in a sharded cluster
  * @param config addresses of the config servers, in the order of their ids; null for a single group
- * @param groups addresses of the servers of each group by gid, in the order of their ids; null for a single group
+ * @param groups for each gid, the addresses of its servers, in the order of their ids; null for a single group
  * @param buckets number of buckets; null for a single group
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -84,7 +84,7 @@ public record ClusterFile(
         }
     }
 
-    /** Reads the file without data binding, which would noticeably delay each command of a client. */
+    /** Uses the streaming parser, because Jackson's data binding would noticeably delay each client command. */
     private static ClusterFile parse(Path file) throws IOException {
         List<String> kv = null;
         List<String> config = null;

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 public final class LocalCluster {
     private static final String HOST = "127.0.0.1";
-    private static final String SERVER_DIRECTORIES = "(kv|config)-\\d+|shard-\\d+-\\d+";
+    private static final String SERVER_DIRECTORY_PATTERN = "(kv|config)-\\d+|shard-\\d+-\\d+";
     private static final int CONFIG_SERVERS = 3;
     private static final int DEFAULT_GROUPS = 2;
     private static final int DEFAULT_REPLICAS = 3;
@@ -61,8 +61,8 @@ public final class LocalCluster {
     }
 
     /**
-     * The requested properties of a cluster. If a value is empty, that of the existing cluster applies, or else the
-     * default: two groups of three servers each, and {@link Config#DEFAULT_BUCKETS} buckets.
+     * The requested properties of a cluster. An empty value is taken from the existing cluster. A new cluster uses the
+     * defaults instead: two groups of three servers each, and {@link Config#DEFAULT_BUCKETS} buckets.
      *
      * @param groupCount number of groups; 0 for a single group that is not sharded
      * @param serversPerGroup number of servers in each group
@@ -82,11 +82,11 @@ public final class LocalCluster {
     public static LocalCluster loadOrCreate(Path folder, Shape shape, int defaultPort) {
         requireClusterFolder(folder);
         return ClusterFile.readIfPresent(folder)
-                .map(known -> existing(folder, known, shape))
+                .map(file -> loadExisting(folder, file, shape))
                 .orElseGet(() -> create(folder, shape, defaultPort));
     }
 
-    private static LocalCluster existing(Path folder, ClusterFile file, Shape shape) {
+    private static LocalCluster loadExisting(Path folder, ClusterFile file, Shape shape) {
         List<Address> configServers = file.configServers(folder);
         SortedMap<Long, List<Address>> groups = file.groups(folder);
         List<Address> firstGroup = groups.get(groups.firstKey());
@@ -140,7 +140,7 @@ public final class LocalCluster {
         }
         try (Stream<Path> files = Files.list(folder)) {
             Optional<String> unexpected = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.equals(ClusterFile.FILE_NAME) && !name.matches(SERVER_DIRECTORIES))
+                    .filter(name -> !name.equals(ClusterFile.FILE_NAME) && !name.matches(SERVER_DIRECTORY_PATTERN))
                     .sorted()
                     .findFirst();
             if (unexpected.isPresent()) {
@@ -241,21 +241,21 @@ public final class LocalCluster {
      * @throws CannotRunException if the config servers do not reply or refuse the change
      */
     public Config joinGroupsIfNew() {
-        try (BlockingConfigClient session = BlockingConfigClient.open(configServers, TIMEOUT)) {
-            Config latest = queryLatest(session);
+        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
+            Config latest = queryLatest(client);
             if (latest.version() > 0) {
                 return latest;
             }
-            ConfigResult joined = session.execute(ConfigCommands.join(groups));
+            ConfigResult joined = client.execute(ConfigCommands.join(groups));
             if (!(joined instanceof ConfigResult.Changed)) {
                 throw new CannotRunException("the groups could not join: " + joined);
             }
-            return queryLatest(session);
+            return queryLatest(client);
         }
     }
 
-    private static Config queryLatest(BlockingConfigClient session) {
-        ConfigResult result = session.execute(ConfigCommands.query(ConfigCommands.LATEST));
+    private static Config queryLatest(BlockingConfigClient client) {
+        ConfigResult result = client.execute(ConfigCommands.query(ConfigCommands.LATEST));
         if (result instanceof ConfigResult.Found found) {
             return found.config();
         }

@@ -43,8 +43,8 @@ final class NodeEventPrinter implements HostListener {
     }
 
     /**
-     * Describes an event; empty if it is not important, or if the last important event had the same type: a candidate
-     * without a majority starts one election after the other.
+     * Describes an event; empty if it is not important, or if the last important event had the same type. Repetitions
+     * are left out because a candidate without a majority would print a line for each of its elections.
      */
     private Optional<String> describeUnlessRepeated(TraceEvent event) {
         Optional<String> text = describe(event);

@@ -34,7 +34,7 @@ public final class ShardedStatusQuery {
      *
      * @param status serving, pulling or frozen
      * @param version version of the configuration with which the group last gained or lost the bucket
-     * @param records number of keys; a lower bound, like {@code bytes}, if the group has too many keys to count
+     * @param records number of keys; this and {@code bytes} are lower bounds if the group has too many keys to count
      * @param bytes size of keys and values
      * @param note why a transfer is delayed; null if it is not delayed
      */
@@ -52,12 +52,12 @@ public final class ShardedStatusQuery {
     }
 
     /**
-     * The status of a group. Version and buckets are those of its leader; if there is none, those of the first
-     * reachable server.
+     * The status of a group. The version and the buckets are queried from its leader, or from the first reachable
+     * server if there is no leader.
      *
      * @param servers status of each server
-     * @param configVersion configuration version that the group has applied; null if that server does not reply
-     * @param buckets the buckets of which the group stores anything
+     * @param configVersion configuration version that the group has applied; null if the query gets no reply
+     * @param buckets the buckets that the group serves, is pulling, or keeps as frozen copies
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ShardGroupStatus(StatusQuery.GroupStatus servers, Long configVersion, List<BucketInfo> buckets) {}
@@ -107,24 +107,25 @@ public final class ShardedStatusQuery {
 
     /** The latest configuration; null if the config servers do not reply within a few seconds. */
     static Config queryConfig(List<Address> configServers) {
-        try (BlockingConfigClient session = BlockingConfigClient.open(configServers, TIMEOUT)) {
-            ConfigResult result = session.execute(ConfigCommands.query(ConfigCommands.LATEST));
+        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
+            ConfigResult result = client.execute(ConfigCommands.query(ConfigCommands.LATEST));
             return result instanceof ConfigResult.Found found ? found.config() : null;
         }
     }
 
     private static ShardGroupStatus queryGroup(List<Address> servers) {
         StatusQuery.GroupStatus status = StatusQuery.query(servers);
-        Optional<String> queried = Optional.ofNullable(status.leader())
+        Optional<String> serverToQuery = Optional.ofNullable(status.leader())
                 .or(() -> status.servers().stream()
                         .filter(StatusQuery.ServerStatus::reachable)
                         .map(StatusQuery.ServerStatus::address)
                         .findFirst());
-        return queried.map(server -> addBuckets(status, server))
+        return serverToQuery
+                .map(server -> queryBuckets(status, server))
                 .orElseGet(() -> new ShardGroupStatus(status, null, List.of()));
     }
 
-    private static ShardGroupStatus addBuckets(StatusQuery.GroupStatus group, String server) {
+    private static ShardGroupStatus queryBuckets(StatusQuery.GroupStatus group, String server) {
         ManagedChannel channel =
                 ManagedChannelBuilder.forTarget(server).usePlaintext().build();
         try {

@@ -11,12 +11,13 @@ import java.util.Locale;
  *
  * @param property violated property; null if the hint explains how to begin a step
  * @param where labs, steps and tests to which the hint applies; null if it applies everywhere
- * @param messageWords the hint applies only if the message of the failure contains one of these phrases, in upper or
- *     lower case; null if the message does not matter
+ * @param messageContains the hint applies only if the message of the failure contains one of these phrases, ignoring
+ *     case; null if the message does not matter
  * @param question a question that makes students think about the cause
  * @param rule the rule that the code must follow
  * @param paper place in the Raft paper that contains the rule; null if there is none
- * @param handout rule of the handout, for example {@code 1A 9}, or a section, for example {@code docs/lab1-raft.md#…}
+ * @param handout a rule of the handout, for example {@code 1A 9} for rule 9 of step 1A; or a section, for example
+ *     {@code docs/lab1-raft.md#…}
  * @param method the method to look at, for example {@code RaftNode.requestVote}; null if the failure itself names the
  *     place
  * @param check what students should check in this method
@@ -24,7 +25,7 @@ import java.util.Locale;
 public record Hint(
         Property property,
         @JsonProperty("in") List<String> where,
-        @JsonProperty("facts") List<String> messageWords,
+        List<String> messageContains,
         String question,
         String rule,
         String paper,
@@ -37,8 +38,8 @@ public record Hint(
 
     boolean appliesTo(Property violated, String step, String test, String message) {
         return property == violated
-                && (messageWords == null
-                        || messageWords.stream().anyMatch(words -> containsIgnoringCase(message, words)))
+                && (messageContains == null
+                        || messageContains.stream().anyMatch(words -> containsIgnoringCase(message, words)))
                 && (where == null
                         || where.contains(test)
                         || where.contains(step)

@@ -47,8 +47,8 @@ public record LabStep(String name, String title, String handout) {
     }
 
     /**
-     * The next step. Empty after the last step for which the repository {@code home} has a handout; a repository for
-     * students can contain only the first labs.
+     * The next step; empty if there is none, or if its handout is not in the repository {@code home}. A repository for
+     * students may leave out the later labs.
      */
     public Optional<LabStep> next(Path home) {
         return ALL.stream()

@@ -11,8 +11,8 @@ public final class Names {
     private Names() {}
 
     /**
-     * Suggests the most similar one of {@code names}, in the form {@code " (did you mean NAME?)"}. Returns an empty
-     * text if more than half of the letters differ.
+     * Suggests the element of {@code names} that is most similar to {@code given}, in the form
+     * {@code " (did you mean NAME?)"}. Returns an empty string if more than half of the letters differ.
      */
     public static String suggestion(String given, Stream<String> names) {
         return names.distinct()

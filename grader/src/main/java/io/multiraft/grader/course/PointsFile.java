@@ -55,7 +55,7 @@ public final class PointsFile {
         return sorted;
     }
 
-    /** The points of {@code test}, which usually earns {@code usualPoints}. */
+    /** The points that the file assigns to {@code test}, or {@code usualPoints} if the file does not list it. */
     public int pointsOf(String test, int usualPoints) {
         return pointsByTest.getOrDefault(test, usualPoints);
     }

@@ -96,8 +96,8 @@ public final class ClientNode<C extends Message, R> {
     }
 
     /**
-     * Executes a command. {@code onResult} is not called if the node is down or crashes, or the run ends, before there
-     * is a result.
+     * Executes a command. {@code onResult} is never called if the node is down, or if the node crashes or the run ends
+     * before there is a result.
      */
     public void execute(C command, Consumer<R> onResult) {
         simulation.submit(

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 
 /** Creates config servers from the implementations under test. */
 public final class ConfigHarness {
-    /** Mixed with the applied index, this gives the random number that selects the past version in a sample. */
-    private static final long PAST_VERSION_STREAM = 0x50415354;
+    /** Salt that is mixed with the applied index to choose the past version in a sample pseudo-randomly. */
+    private static final long PAST_VERSION_SALT = 0x50415354;
 
     /** Report with a {@link ConfigSample}, after each applied entry and each installed snapshot. */
     public static final String CONFIG_SAMPLE = "config-sample";
@@ -45,7 +45,7 @@ public final class ConfigHarness {
      * Returns a factory for servers that report a {@link #CONFIG_SAMPLE} after each applied entry and each installed
      * snapshot.
      *
-     * @param withPastVersion whether each sample also contains a random one of all versions so far; requires step 3C
+     * @param withPastVersion whether each sample also contains a randomly chosen existing version; requires step 3C
      */
     public static NodeRuntime.NodeFactory sampledServerFactory(
             Implementations implementations,
@@ -57,7 +57,7 @@ public final class ConfigHarness {
             ByteString latest = probe.query(ConfigCommands.LATEST);
             long versions = latestVersion(latest) + 1;
             // the version depends on the index only, so that all servers report the same one
-            long past = withPastVersion ? Math.floorMod(SimRandom.mix(index, PAST_VERSION_STREAM), versions) : -1;
+            long past = withPastVersion ? Math.floorMod(SimRandom.mix(index, PAST_VERSION_SALT), versions) : -1;
             ConfigSample sample =
                     new ConfigSample(index, latest, past, withPastVersion ? probe.query(past) : ByteString.EMPTY);
             report.accept(new NodeEffect.Report(CONFIG_SAMPLE, versions - 1, sample));
@@ -77,9 +77,9 @@ public final class ConfigHarness {
             List<Address> members,
             ServiceOptions options,
             int nBuckets,
-            BiFunction<Consumer<NodeEffect>, Probe, Consumer<Long>> newChangeListener) {
+            BiFunction<Consumer<NodeEffect>, StateProbe, Consumer<Long>> newChangeListener) {
         return report -> {
-            Probe probe = new Probe(implementations.config().create(nBuckets));
+            StateProbe probe = new StateProbe(implementations.config().create(nBuckets));
             InstrumentedRaftFactory raft =
                     new InstrumentedRaftFactory(implementations.raft(), report, newChangeListener.apply(report, probe));
             probe.service = implementations.service().create(raft, members, probe.application, options);
@@ -88,14 +88,14 @@ public final class ConfigHarness {
     }
 
     /**
-     * Queries the application directly, which works however it stores its state. The queries are executed like commands
-     * from the log, because this is possible in all steps.
+     * Reads the state by querying the application directly, so its storage format does not matter. The queries are
+     * executed like commands from the log, because the application supports that in every step of the lab.
      */
-    private static final class Probe {
+    private static final class StateProbe {
         private final Application<ConfigCommand> application;
         private ReplicatedService service;
 
-        Probe(Application<ConfigCommand> application) {
+        StateProbe(Application<ConfigCommand> application) {
             this.application = application;
         }
 

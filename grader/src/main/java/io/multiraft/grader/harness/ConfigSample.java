@@ -8,7 +8,8 @@ import com.google.protobuf.ByteString;
  *
  * @param index the index of the last applied entry
  * @param latestReply reply to a query for the latest version
- * @param pastVersion a random existing version that was also queried, the same on all servers at this index; -1: none
+ * @param pastVersion a randomly chosen existing version that was also queried, or -1 if there was no such query; all
+ *     servers choose the same version at the same index
  * @param pastReply reply to the query for that version; empty if there was none
  */
 public record ConfigSample(long index, ByteString latestReply, long pastVersion, ByteString pastReply) {}

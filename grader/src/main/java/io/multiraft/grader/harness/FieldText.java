@@ -19,12 +19,12 @@ public final class FieldText {
     private static final int MAX_SHOWN = 24;
 
     /**
-     * Maximum number of characters of a field that is shown on a line of its own, and of bytes that are searched for
-     * texts.
+     * Maximum length of a value that {@link #fields} returns. Also the maximum number of bytes that {@link #textsIn}
+     * searches.
      */
     private static final int MAX_CHARACTERS = 400;
 
-    /** Maximum number of texts that are shown of bytes in an unknown format. */
+    /** Maximum number of printable strings that are quoted from bytes in an unknown format. */
     private static final int MAX_TEXTS = 4;
 
     private static final Pattern PRINTABLE_TEXT = Pattern.compile("[ -~]{3,}");
@@ -58,8 +58,8 @@ public final class FieldText {
     }
 
     /**
-     * Describes bytes: as quoted text if the first {@link #MAX_SHOWN} are printable ASCII, otherwise by their number
-     * and the texts in them.
+     * Describes bytes: as quoted text if the first {@link #MAX_SHOWN} are printable ASCII, otherwise by their length
+     * and the printable strings that they contain.
      */
     public static String of(ByteString bytes) {
         ByteString shown = bytes.size() > MAX_SHOWN ? bytes.substring(0, MAX_SHOWN) : bytes;
@@ -83,8 +83,8 @@ public final class FieldText {
     }
 
     /**
-     * Describes a key of the storage. Most keys consist of texts and of numbers in eight bytes, as {@link Keys} encodes
-     * them: {@code log/} and the number 5 are shown as {@code log/5}.
+     * Describes a storage key. Most keys consist of strings and eight-byte numbers, as {@link Keys} encodes them. For
+     * example, the string {@code log/} followed by the number 5 is shown as {@code log/5}.
      */
     public static String ofKey(ByteString key) {
         StringBuilder text = new StringBuilder();

@@ -113,7 +113,7 @@ final class InstrumentedRaftFactory implements RaftFactory {
 
         @Override
         public void readIndex(Consumer<ReadIndex> onResult) {
-            reportIndex(READ_INDEX, 0);
+            reportIndex(READ_INDEX, 0); // only the request is reported; the read index is not known yet
             raft.readIndex(onResult);
         }
     }

@@ -36,8 +36,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Wraps the store that a shard server uses to execute commands, and reports each executed write. This works however the
- * server stores its buckets. Commands that the server rejects do not reach the store, and are not reported.
+ * Wraps the store that a shard server uses to execute commands, and reports each executed write. It does not matter how
+ * the server stores its buckets. Commands that the server rejects do not reach the store, and are not reported.
  */
 final class InstrumentedShardFactory implements ShardFactory {
     /** Number of entries between two {@link KvHarness#STATE} reports. */

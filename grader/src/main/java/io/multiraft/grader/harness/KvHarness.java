@@ -27,7 +27,7 @@ public final class KvHarness {
      */
     public static final String STATE = "state";
 
-    /** The keys that runs with random schedules use. {@link #STATE} includes them and {@link #SCENARIO_KEYS}. */
+    /** The keys that randomized tests use. The hash in {@link #STATE} covers these keys and {@link #SCENARIO_KEYS}. */
     public static final List<String> KEYS = List.of("a0", "a1", "m0", "m1", "m2", "m3", "AaAa", "BBBB", "");
 
     private static final List<String> SCENARIO_KEYS = List.of("k", "x", "gone", "kept");
@@ -55,8 +55,8 @@ public final class KvHarness {
     }
 
     /**
-     * Reports {@link #STATE}. Reads the keys with Gets, which work however the store keeps its data. The Gets are
-     * executed like commands from the log, because this is possible in all steps.
+     * Reports {@link #STATE}. Reads the keys with Gets, so the storage format of the store does not matter. The Gets
+     * are executed like commands from the log, because the store supports that in every step of the lab.
      */
     private static final class StateProbe {
         private final Application<KvCommand> store;

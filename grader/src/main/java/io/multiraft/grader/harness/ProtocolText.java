@@ -59,7 +59,7 @@ public final class ProtocolText implements Describer {
                         + prototype.get().getDescriptorForType().getName());
     }
 
-    /** Shows up to which index a successful reply to AppendEntries confirms the log. This follows from the request. */
+    /** For a successful AppendEntries reply, shows the match index, which is computed from the request. */
     private String confirmedIndex(io.multiraft.grader.sim.Message envelope, Message message) {
         if (!(message instanceof AppendEntriesReply reply) || !reply.getSuccess()) {
             return "";
@@ -142,7 +142,7 @@ public final class ProtocolText implements Describer {
                 + request.getLeaderCommit();
     }
 
-    /** In {@code 2..5@1,6@2}, the entries at indices 2 to 5 have term 1, and the entry at index 6 has term 2. */
+    /** Formats entries as ranges: {@code 2..5@1,6@2} means that entries 2 to 5 have term 1 and entry 6 has term 2. */
     private static String entries(long firstIndex, List<LogEntry> entries) {
         StringBuilder text = new StringBuilder();
         for (int from = 0, to = 0; from < entries.size(); from = to) {
@@ -160,11 +160,12 @@ public final class ProtocolText implements Describer {
     }
 
     private static String text(AppendEntriesReply reply) {
-        boolean hint = reply.getConflictIndex() != 0 || reply.getConflictTerm() != 0;
+        boolean hasConflict = reply.getConflictIndex() != 0 || reply.getConflictTerm() != 0;
         String conflict = reply.getConflictTerm() == 0
                 ? Long.toString(reply.getConflictIndex())
                 : entry(reply.getConflictIndex(), reply.getConflictTerm());
-        return "term=" + reply.getTerm() + " success=" + reply.getSuccess() + (hint ? " conflict=" + conflict : "");
+        return "term=" + reply.getTerm() + " success=" + reply.getSuccess()
+                + (hasConflict ? " conflict=" + conflict : "");
     }
 
     private static String text(InstallSnapshotRequest request) {

@@ -27,8 +27,9 @@ import java.util.function.Consumer;
 
 /**
  * A node with the Raft implementation under test and a small state machine. The state machine consists of a hash over
- * all applied commands, and of {@link StateHash#SLOTS} slots, each with the last command that was stored in it. The
- * node reports each applied entry. At regular intervals it compacts its log, from within {@link StateMachine#apply}.
+ * all applied commands, and of {@link StateHash#SLOTS} slots. The command at index {@code i} overwrites the slot
+ * {@code i % SLOTS}. The node reports each applied entry. At regular intervals it compacts its log, from within
+ * {@link StateMachine#apply}.
  */
 public final class RaftHarness implements Node {
 

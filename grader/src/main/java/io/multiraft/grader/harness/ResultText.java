@@ -5,7 +5,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.kv.KvResult;
 import io.multiraft.raft.ReadIndex;
 
-/** Describes the results of commands and reads for messages, traces and pages. */
+/** Describes the result of a command or of a read index request, for failure messages, traces and HTML pages. */
 public final class ResultText {
     private ResultText() {}
 

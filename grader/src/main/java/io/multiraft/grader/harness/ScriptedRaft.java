@@ -37,12 +37,12 @@ public final class ScriptedRaft implements Raft {
     public static final String APPLY = "apply";
 
     /** Task that appends a no-op entry, like a new leader does. */
-    public static final String NO_OP_ENTRY = "ownEntry";
+    public static final String NO_OP_ENTRY = "noOpEntry";
 
     /** Task that confirms the leadership for all pending reads. */
     public static final String CONFIRM = "confirm";
 
-    /** Task that proposes its argument as a command of the server itself. {@link #decodeReply} decodes the result. */
+    /** Task that proposes its argument as a command without a client. {@link #decodeReply} decodes the result. */
     public static final String PROPOSE = "propose";
 
     private static final long TERM = 7;

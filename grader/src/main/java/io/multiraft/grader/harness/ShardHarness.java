@@ -12,7 +12,7 @@ import java.util.List;
 /** Creates servers of the sharded store from the implementations under test. */
 public final class ShardHarness {
 
-    /** Report that the store has executed a write; {@code detail} is an {@link ExecutedWrite}. */
+    /** Name of the report that says that the store has executed a write; {@code detail} is an {@link ExecutedWrite}. */
     public static final String EXECUTED = "executed";
 
     private ShardHarness() {}

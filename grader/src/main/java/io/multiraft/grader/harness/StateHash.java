@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  * the same commands up to this index.
  *
  * @param commands the hash over all commands
- * @param slots the hash over the commands in the slots, see {@link #ofSlots}
+ * @param slots the hash over the commands in the slots of the {@link RaftHarness} state machine, see {@link #ofSlots}
  */
 public record StateHash(long commands, long slots) {
 
@@ -21,9 +21,9 @@ public record StateHash(long commands, long slots) {
     /** Number of slots in the state machine of {@link RaftHarness}. Each can hold one command. */
     public static final int SLOTS = 64;
 
-    /** Returns the hash after {@code command} was applied at {@code index}. */
-    public static long next(long before, long index, ByteString command) {
-        long hash = SimRandom.mix(before, index);
+    /** Returns the hash that follows {@code previousHash} when {@code command} is applied at {@code index}. */
+    public static long next(long previousHash, long index, ByteString command) {
+        long hash = SimRandom.mix(previousHash, index);
         int size = command.size();
         long word = size;
         for (int i = 0; i < size; i++) {

@@ -21,8 +21,8 @@ public abstract class StoreWrapper implements Application<KvCommand> {
     }
 
     /**
-     * Reads a key with a Get, which works however the store keeps its data. The Get is executed like a command from the
-     * log, because this is possible in all steps.
+     * Reads a key with a Get, so that it does not matter how the store lays out its data. The Get goes through
+     * {@link #execute}, like a command from the log, because {@link #read} is not available in all steps of the lab.
      */
     protected final KvReply get(ByteString key, StateReader state) {
         KvCommand get = KvCommands.command(Operation.GET, key, ByteString.EMPTY);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The first keys that were written in each bucket. With each write, a server also reports the values of all tracked
- * keys in the same bucket, and the {@code BucketOracle} compares them with the expected values.
+ * For each bucket, the first few keys that were written in it. With each write, a server also reports the values of all
+ * tracked keys in the same bucket, and the {@code BucketOracle} compares them with the expected values.
  */
 public final class TrackedKeys {
     private static final int MAX_KEYS_PER_BUCKET = 16;

@@ -5,7 +5,10 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A method that one side can call on the other. Its types are looked up once, because reflection is slow. */
+/**
+ * A method that the grader can call on an object of a submission, or vice versa. Its types are looked up once, because
+ * reflection is slow.
+ */
 record BoundaryMethod(Method method, List<DeclaredType> parameters, DeclaredType result) {
     static BoundaryMethod of(Method method) {
         method.trySetAccessible(); // saves an access check in each call

@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The types of all objects that the grader and a submission can pass to each other. They follow from the methods of the
- * factories that a submission implements, so that a change of the framework needs no change here. The order of types
- * and methods is the same in every process.
+ * The types of all objects that the grader and a submission can pass to each other. They are found by reflection,
+ * starting from the methods of the factories that a submission implements, so this class need not change when the
+ * framework does. The order of types and methods is the same in every process.
  */
 final class BoundaryTypes {
 
@@ -59,14 +59,14 @@ final class BoundaryTypes {
             .toList();
 
     /**
-     * Records, enums and messages, which are copied, and interfaces, whose objects stay on their side. {@link Object}
-     * stands for the submission's own types.
+     * All types that can be passed. Records, enums and protobuf messages are passed by value, interfaces by reference.
+     * {@link Object} stands for the submission's own types.
      */
     static final List<Class<?>> TYPES = findTypes();
 
     /**
-     * The methods that one side can call on the other: those of all interfaces in {@link #TYPES} whose arguments and
-     * results can be passed, and {@code toString}.
+     * The methods that one side can call on the other: {@code toString} and the methods of all interfaces in
+     * {@link #TYPES}. Methods whose arguments or result cannot be passed are left out.
      */
     static final List<BoundaryMethod> METHODS =
             findMethods().stream().map(BoundaryMethod::of).toList();
@@ -77,7 +77,7 @@ final class BoundaryTypes {
     private static final Map<String, Integer> PROCEDURE_NUMBERS =
             numbers(PROCEDURES.stream().map(MethodDescriptor::getFullMethodName).toList());
 
-    private static final ClassValue<Class<?>> INTERFACES = new ClassValue<>() {
+    private static final ClassValue<Class<?>> MOST_SPECIFIC_INTERFACE = new ClassValue<>() {
         @Override
         protected Class<?> computeValue(Class<?> type) {
             return TYPES.stream()
@@ -110,11 +110,13 @@ final class BoundaryTypes {
         return PROCEDURE_NUMBERS.get(procedure.getFullMethodName());
     }
 
-    /** The interface with which the other side sees {@code object}; {@link Object} if none of {@link #TYPES} fits. */
+    /**
+     * The interface through which the other side sees {@code object}; {@link Object} if none of {@link #TYPES} fits.
+     */
     static Class<?> interfaceOf(Object object, Class<?> declared) {
         return declared.isInterface() && TYPE_NUMBERS.containsKey(declared)
                 ? declared
-                : INTERFACES.get(object.getClass());
+                : MOST_SPECIFIC_INTERFACE.get(object.getClass());
     }
 
     private static List<Method> findMethods() {

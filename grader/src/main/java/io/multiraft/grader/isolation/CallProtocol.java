@@ -13,14 +13,15 @@ final class CallProtocol {
     /** A method has thrown; a description of the exception follows. */
     static final int THROW = 1;
 
-    /** A method has thrown the last exception of the other side again. */
+    /** A method has rethrown the exception that it last received from the other side. */
     static final int RETHROW = 2;
 
     /** A method has changed a list that it was given, which no code of a submission may do. */
     static final int MODIFIED = 3;
 
     /**
-     * A call. The number of the method is added to this constant; the number of the object and the arguments follow.
+     * A call. Its kind is {@code CALL} plus the number of the method; the number of the target object and the arguments
+     * follow.
      */
     static final int CALL = 4;
 
@@ -51,7 +52,8 @@ final class CallProtocol {
      * Writes that a method has thrown.
      *
      * @param received the last exception that the other side has thrown; null if there is none
-     * @param withFrames whether to write the stack trace; no digest covers it, so a repeated server must not get it
+     * @param withFrames whether to write the stack trace; the {@link OutputDigest} does not cover stack traces, so the
+     *     server of a {@link RepeatedIncarnation} must not get one
      */
     static void writeThrow(MessageWriter out, Throwable thrown, Throwable received, boolean withFrames) {
         if (thrown == received) {

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The type of a parameter, result or record component. Values from another process are checked against it, including
- * their elements. Java itself does not check elements, so a wrong one would cause an exception later, somewhere in the
- * grader.
+ * the elements of collections. Because of type erasure, Java itself does not check them, so an element of the wrong
+ * type would cause an exception later, somewhere in the grader.
  */
 final class DeclaredType {
     private final String name;

@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * One side of the boundary between the grader and a submission, for one incarnation of a server: from its boot to its
- * crash. The two sides pass objects to each other. Each side numbers the objects that it passes, so that both know the
- * numbers without sending them.
+ * crash. The two sides pass objects to each other. The objects of each side are numbered in the order in which they are
+ * passed. Both sides count them, so the number of a new object need not be sent.
  */
 abstract class Endpoint {
     /** The objects that this side has passed. Their numbers follow those of the factories. */
@@ -27,7 +27,10 @@ abstract class Endpoint {
         this.nextRemoteNumber = BoundaryTypes.FACTORIES.size() - factories.length;
     }
 
-    /** Lets an object of the other side execute a method. */
+    /**
+     * Calls a method of an object of the other side. {@code target} is the number of the object, and {@code method} is
+     * a position in {@link BoundaryTypes#METHODS}.
+     */
     abstract Object call(int target, int method, Object[] arguments) throws Throwable;
 
     /** The number of {@code object} if the other side has passed it to this one; -1 if it belongs to this side. */
@@ -41,7 +44,7 @@ abstract class Endpoint {
         passed.add(object);
     }
 
-    /** Returns an object that stands for the next object that the other side passes. */
+    /** Returns a proxy for the next object that the other side passes. */
     final Object receive(Class<?> type) {
         return new RemoteObject(this, nextRemoteNumber++).as(type);
     }
@@ -56,7 +59,8 @@ abstract class Endpoint {
 
     /** Executes a method of an object of this side. */
     final Object execute(int target, int method, Object[] arguments) throws Throwable {
-        if (factories.length == 0 && BoundaryTypes.METHODS.get(method).method().getDeclaringClass() == Object.class) {
+        boolean isGrader = factories.length == 0;
+        if (isGrader && BoundaryTypes.METHODS.get(method).method().getDeclaringClass() == Object.class) {
             return "an object of the grader"; // the real toString would reveal which test or oracle is calling
         }
         try {

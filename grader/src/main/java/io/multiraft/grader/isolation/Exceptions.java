@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Passes exceptions to another process: their type, message, causes, and the frames of the submission. Types that the
- * other process may not know, such as those of the submission, are replaced by their nearest superclass in
- * {@code java.lang} or {@code java.util}.
+ * Passes exceptions to another process: their type, message, causes, and the stack frames that belong to the
+ * submission. Types that the other process may not know, such as those of the submission, are replaced by their nearest
+ * superclass in {@code java.lang} or {@code java.util}.
  */
 final class Exceptions {
     private static final int MAX_FRAMES = 50;
     private static final int MAX_CAUSES = 4;
-    private static final int MAX_TEXT = 2_000;
+    private static final int MAX_TEXT_LENGTH = 2_000;
 
     private Exceptions() {}
 
@@ -55,7 +55,7 @@ final class Exceptions {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT);
+        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH);
     }
 
     private static Class<?> knownType(Class<?> type) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-/** What a server received and sent between a boot and a crash, for a process that repeats this incarnation. */
+/** What a server received and sent between a boot and a crash. Another process uses it to repeat this incarnation. */
 public final class IncarnationRecord {
     private final byte[] input;
     private final byte[] digest;

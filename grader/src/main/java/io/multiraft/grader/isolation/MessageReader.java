@@ -30,7 +30,7 @@ final class MessageReader {
         this.buffer = NOTHING;
     }
 
-    /** Whether there is another message. Gets more from the source if all have been read. */
+    /** Whether there is another message. If the buffer is exhausted, refills it from the source. */
     boolean hasNext() {
         if (position == buffer.length) {
             buffer = source.get();

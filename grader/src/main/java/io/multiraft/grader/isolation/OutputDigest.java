@@ -7,7 +7,10 @@ import java.util.Arrays;
 
 /** A digest of all messages that one incarnation of a server sends to the grader. */
 final class OutputDigest {
-    /** Most messages have a few bytes. It is much faster to hash many of them at once. */
+    /**
+     * Messages are hashed in blocks of about this size. Most have only a few bytes, and hashing them one by one would
+     * be much slower.
+     */
     private static final int BLOCK_BYTES = 1 << 10;
 
     private final Hasher hasher = Hashing.sha256().newHasher();
@@ -31,9 +34,12 @@ final class OutputDigest {
         block.clear();
     }
 
-    /** Tests examine the types and messages of exceptions. Stack traces are omitted: they differ between processes. */
+    /**
+     * Adds the type and message of an exception and of its causes, because tests examine them. Stack traces are
+     * omitted: they differ between processes.
+     */
     private void addException(MessageReader in) {
-        block.writeNumber(0); // no other message has this length
+        block.writeNumber(0); // marks an exception; all other messages begin with their length, which is not 0
         for (Throwable each = Exceptions.read(in); each != null; each = each.getCause()) {
             block.writeText(each.toString());
         }

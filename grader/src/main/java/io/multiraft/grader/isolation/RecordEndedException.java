@@ -2,8 +2,8 @@
 package io.multiraft.grader.isolation;
 
 /**
- * A record has no more messages. If it is the record of a test that goes on, the process with the submission has ended
- * or has run something else. A repeated incarnation always ends in this way.
+ * A recording has no more messages. During a test, this means that the process with the submission has ended or has run
+ * something else. For a {@link RepeatedIncarnation}, it is the normal end.
  */
 public final class RecordEndedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

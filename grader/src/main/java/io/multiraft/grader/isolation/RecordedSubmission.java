@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
  * The grader can then repeat the test in another process, without the submission.
  */
 public final class RecordedSubmission extends SubmissionProxy {
-    /** Messages are sent together when they have at least this many bytes. */
+    /** Messages are buffered until they add up to at least this many bytes. */
     private static final int BLOCK_BYTES = 1 << 16;
 
     private final Implementations submission;

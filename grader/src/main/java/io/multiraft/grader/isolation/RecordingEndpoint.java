@@ -19,7 +19,7 @@ final class RecordingEndpoint extends Endpoint {
         this.isSubmission = isSubmission;
     }
 
-    /** Creates both sides, and returns the one of the grader. */
+    /** Creates both sides, and returns the grader's side. */
     static RecordingEndpoint create(RecordedSubmission recording, Object[] factories) {
         RecordingEndpoint grader = new RecordingEndpoint(recording, false, new Object[0]);
         grader.other = new RecordingEndpoint(recording, true, factories);
@@ -65,7 +65,7 @@ final class RecordingEndpoint extends Endpoint {
     }
 
     private Object executeOther(int target, int method, Object[] passed) throws Throwable {
-        Endpoint before = recording.enter(this);
+        Endpoint previous = recording.enter(this);
         try {
             return other.execute(target, method, passed);
         } catch (Throwable e) {
@@ -74,7 +74,7 @@ final class RecordingEndpoint extends Endpoint {
             received = e;
             throw e;
         } finally {
-            recording.leave(before);
+            recording.leave(previous);
         }
     }
 

@@ -17,7 +17,7 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
                 : null;
     }
 
-    /** An object whose methods the remote object executes; {@code type} is its interface, or {@code Object}. */
+    /** Returns a proxy for the remote object. It implements {@code type}, or no interface if that is {@code Object}. */
     Object as(Class<?> type) {
         return Proxy.newProxyInstance(
                 RemoteObject.class.getClassLoader(), type.isInterface() ? new Class<?>[] {type} : NO_INTERFACES, this);
@@ -34,7 +34,9 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
         return invokeObjectMethod(proxy, method, arguments);
     }
 
-    /** Executes a method of {@link Object} for an object that is equal to no other. */
+    /**
+     * Executes a method of {@link Object} locally; {@code equals} and {@code hashCode} use the identity of the proxy.
+     */
     static Object invokeObjectMethod(Object proxy, Method method, Object[] arguments) {
         return switch (method.getName()) {
             case "equals" -> proxy == arguments[0];

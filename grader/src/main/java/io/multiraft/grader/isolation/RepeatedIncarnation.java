@@ -29,7 +29,8 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
     public static byte[] repeat(Object[] factories, byte[] input) {
         RepeatedIncarnation incarnation = new RepeatedIncarnation(factories, input);
         try {
-            incarnation.awaitResult(0); // executes the calls in the input; there is no result to wait for
+            // executes the calls in the input; no result is expected, so the method number 0 is only a placeholder
+            incarnation.awaitResult(0);
         } catch (RecordEndedException e) {
             // the incarnation has ended
         } catch (Throwable e) {
@@ -45,6 +46,6 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
 
     @Override
     void onReceived(byte[] buffer, int offset, int length) {
-        // only the answers of the server count
+        // the digest covers only what the server sends
     }
 }

@@ -9,11 +9,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Takes everything that a submission does in a test from the record of another process. No class of the submission is
- * in this process.
+ * Replays what a submission did in a test, as another process has recorded it. No class of the submission is loaded in
+ * this process.
  */
 public final class ReplayedSubmission extends SubmissionProxy {
-    /** Twice as much as the servers of an honest submission get in the test with the largest commands. */
+    /**
+     * Limit for the input of all servers in a test: twice what an honest submission gets in the test with the largest
+     * commands.
+     */
     private static final long MAX_INPUT_BYTES = 250_000_000;
 
     private final MessageReader record;
@@ -51,7 +54,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
         }
     }
 
-    /** Why the record cannot be the one of this test; empty if it can. */
+    /** Why the record is not a valid recording of this test; empty if no problem was found. */
     public Optional<String> problem() {
         return Optional.ofNullable(problem);
     }
@@ -71,7 +74,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
         @Override
         Object call(int target, int method, Object[] arguments) throws Throwable {
-            Endpoint before = enter(this);
+            Endpoint previous = enter(this);
             try {
                 return super.call(target, method, arguments);
             } catch (InvalidRecordException | RecordEndedException e) {
@@ -80,7 +83,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
                 }
                 throw e;
             } finally {
-                leave(before);
+                leave(previous);
             }
         }
 

@@ -36,7 +36,8 @@ abstract class ReplayingEndpoint extends Endpoint {
     @Override
     Object call(int target, int method, Object[] arguments) throws Throwable {
         if (out.size() > 0) {
-            // Writing a message runs code of the submission, such as getMessage. Its calls must not bypass the digest.
+            // Writing a message runs code of the submission, such as getMessage. Calls that this code makes must not
+            // bypass the digest.
             throw new InvalidRecordException("a call begins inside of another message");
         }
         CallProtocol.writeCall(out, this, target, method, arguments);

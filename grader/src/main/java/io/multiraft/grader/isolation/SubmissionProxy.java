@@ -31,19 +31,21 @@ abstract class SubmissionProxy {
         });
     }
 
+    /** Makes {@code endpoint} the current one. Returns the previous one, which must be passed to {@link #leave}. */
     final Endpoint enter(Endpoint endpoint) {
-        Endpoint before = current;
+        Endpoint previous = current;
         current = endpoint;
-        return before;
+        return previous;
     }
 
-    final void leave(Endpoint before) {
-        current = before;
+    final void leave(Endpoint previous) {
+        current = previous;
     }
 
     /**
-     * The endpoint for a call of a factory. The new object belongs to the same server as the arguments, or else as the
-     * object that calls the factory. If there is neither, a new incarnation begins.
+     * The endpoint for a call of a factory. If an argument is an object of the submission, the new object belongs to
+     * the incarnation of that argument. Otherwise, it belongs to the incarnation that is executing a method. If none
+     * is, a new incarnation begins.
      */
     private Endpoint endpointFor(Object[] arguments) {
         for (Object argument : arguments) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A type of the framework whose objects are copied when they are passed: a record, an enum or a message. */
+/** A type of the framework whose objects are copied when they are passed: a record, an enum or a protobuf message. */
 abstract sealed class ValueType {
 
     /** All such types, in the order of {@link BoundaryTypes#TYPES}. */
@@ -106,7 +106,7 @@ abstract sealed class ValueType {
         private final Method[] accessors;
         private final DeclaredType[] types;
 
-        /** Whether a component may be an object that is not copied. */
+        /** Whether a component may be passed by reference. */
         private final boolean hasReferences;
 
         OfRecord(int number, Class<?> type) {

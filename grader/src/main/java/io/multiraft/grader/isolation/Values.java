@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * The arguments and results of calls between the grader and a submission. Values are copied: numbers, texts, bytes,
- * collections, records, enums and messages. All other objects stay on their side, and the other side gets a
+ * collections, records, enums and protobuf messages. All other objects stay on their side, and the other side gets a
  * {@link RemoteObject}.
  */
 final class Values {
@@ -38,9 +38,12 @@ final class Values {
     private static final int DURATION = 13;
     private static final int PROCEDURE = 14;
     private static final int NEW_OBJECT = 15;
-    private static final int RETURNED_OBJECT = 16;
+    private static final int OBJECT_OF_RECEIVER = 16;
 
-    /** The number of a record, enum or message is its position in {@link ValueType#ALL} plus this. */
+    /**
+     * The constants above are the tags with which values begin. The tag of a record, enum or message is this constant
+     * plus the position of its type in {@link ValueType#ALL}.
+     */
     private static final int FIRST_TYPE = 17;
 
     private static final int MAX_DEPTH = 12;
@@ -118,7 +121,7 @@ final class Values {
     private static void writeReference(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
         int number = side.numberAtOtherSide(value);
         if (number >= 0) {
-            out.writeByte(RETURNED_OBJECT);
+            out.writeByte(OBJECT_OF_RECEIVER);
             out.writeNumber(number);
         } else {
             out.writeByte(NEW_OBJECT);
@@ -134,7 +137,7 @@ final class Values {
 
     // ---- reading --------------------------------------------------------------------------------------------------
 
-    /** Reads a value that the other side of {@code side} has passed. */
+    /** Reads a value that was passed to {@code side}. {@code depth} is its nesting depth, from 0. */
     static Object read(MessageReader in, Endpoint side, int depth) {
         if (depth > MAX_DEPTH) {
             throw new InvalidRecordException("a value is nested too deeply");
@@ -157,7 +160,7 @@ final class Values {
             case DURATION -> Duration.ofSeconds(in.readSigned(), in.readSigned());
             case PROCEDURE -> BoundaryTypes.PROCEDURES.get(in.readNumber(BoundaryTypes.PROCEDURES.size() - 1));
             case NEW_OBJECT -> side.receive(BoundaryTypes.TYPES.get(in.readNumber(BoundaryTypes.TYPES.size() - 1)));
-            case RETURNED_OBJECT -> side.own(in.readNumber(Integer.MAX_VALUE));
+            case OBJECT_OF_RECEIVER -> side.own(in.readNumber(Integer.MAX_VALUE));
             default -> ValueType.ALL.get(kind - FIRST_TYPE).read(in, side, depth + 1);
         };
     }
@@ -187,7 +190,7 @@ final class Values {
     // ---- both sides in one process --------------------------------------------------------------------------------
 
     /**
-     * Returns what {@code to} gets when {@code from} passes {@code value}, without bytes in between.
+     * Returns what {@code to} gets when {@code from} passes {@code value}, without serialising it.
      *
      * @param isWritten whether {@link #write} has already written {@code value}, and thus numbered the objects that
      *     {@code from} passes

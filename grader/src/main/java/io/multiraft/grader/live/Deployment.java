@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** All servers of the system under test, in groups, and the network links between them and from the clients. */
+/**
+ * All servers of the system under test, in groups, and the network links that connect them to each other and to the
+ * clients.
+ */
 final class Deployment implements AutoCloseable {
     private final Links links;
     private final List<ProcessGroup> groups = new ArrayList<>();

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Records the calls and results of all clients in the order in which they happen, and the first violation. Thread-safe.
+ * Records the calls and results of all clients in the order in which they happen. Also keeps the first violation.
+ * Thread-safe.
  */
 final class HistoryRecorder {
     private final EventLog eventLog;
@@ -126,7 +127,7 @@ final class HistoryRecorder {
         return longestGapMicros;
     }
 
-    /** When this longest time began, measured from the start of the run. */
+    /** When the longest unavailability began, measured from the start of the run. */
     synchronized long longestUnavailabilityStartMicros() {
         return longestGapEndMicros - longestGapMicros;
     }

@@ -36,11 +36,14 @@ final class KvClients implements AutoCloseable {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A client must give up by itself after its timeout. If it has not done so this much later, it counts as stuck. */
+    /** A client that has not given up this long after {@link #COMMAND_TIMEOUT} counts as stuck. */
     private static final long GRACE_PERIOD_SECONDS = 60;
 
     private static final long KEY_LIFETIME_MICROS = 6_000_000;
     private static final int MAX_THINK_MILLIS = 30;
+
+    /** Number of the client that reads for the {@link RecoveryChecker}. The others are numbered from 1. */
+    private static final int ADDITIONAL_CLIENT = 0;
 
     private final HistoryRecorder recorder;
     private final EventLog eventLog;
@@ -90,7 +93,7 @@ final class KvClients implements AutoCloseable {
 
     /** Reads a key with the additional client; empty if this client has given up or failed. */
     Optional<KvResult> read(String key) {
-        return execute(0, KvCommands.command(Operation.GET, key, ""))
+        return execute(ADDITIONAL_CLIENT, KvCommands.command(Operation.GET, key, ""))
                 .filter(result -> !(result instanceof KvResult.GaveUp));
     }
 

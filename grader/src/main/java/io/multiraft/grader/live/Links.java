@@ -54,7 +54,10 @@ final class Links implements AutoCloseable {
         faultsOfDirection(from, to).forEach(faults -> faults.delay(fault, millis));
     }
 
-    /** The faults of one direction: of the requests of {@code from}, and of its replies to requests of {@code to}. */
+    /**
+     * The faults that affect data from {@code from} to {@code to}. Requests and replies use different links, so there
+     * are up to two sets of faults.
+     */
     private List<LinkFaults> faultsOfDirection(String from, String to) {
         Link ownLink = links.get(new Endpoints(from, to));
         Link reverseLink = links.get(new Endpoints(to, from));

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * A scheduled fault. The affected servers are chosen when it begins, because the leader is not known before.
+ * A scheduled fault. The affected servers are chosen only when it begins, because the leader is not known in advance.
  *
  * @param group index of the affected group, from 0
  * @param kind the kind of fault
  * @param target the affected servers of the group
  * @param seed seed for the remaining random choices, for example which follower is affected
- * @param startMillis start time, relative to the start of the episode
+ * @param startMillis start time, relative to the end of the episode's gap
  * @param durationMillis duration of the fault
  */
 public record LiveFault(
@@ -63,7 +63,7 @@ public record LiveFault(
         }
     }
 
-    /** End time, relative to the start of the episode. */
+    /** End time, relative to the end of the episode's gap. */
     long endMillis() {
         return startMillis + durationMillis;
     }

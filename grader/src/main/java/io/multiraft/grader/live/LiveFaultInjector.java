@@ -34,7 +34,7 @@ final class LiveFaultInjector {
     private final List<String> killedServers = new ArrayList<>();
     private long episodeStartNanos;
 
-    /** An action and its time since the start of the episode. */
+    /** An action and its time, relative to the end of the episode's gap. */
     private record ScheduledAction(long atMillis, Runnable action) {}
 
     /**
@@ -175,8 +175,8 @@ final class LiveFaultInjector {
     }
 
     /**
-     * The servers whose links to the target are affected: all others of its group, one of them, or all servers
-     * of the other groups.
+     * The servers whose links to the target are affected: all other members of the target's group, a single one of
+     * these members, or all servers of the other groups.
      */
     private List<String> selectPeers(LiveFault fault, ProcessGroup group, String target) {
         List<String> otherGroups = deployment.serverNames().stream()

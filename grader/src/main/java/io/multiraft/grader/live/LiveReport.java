@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * @param answered number of commands with a result
  * @param gaveUp number of commands that a client has given up, so that their effect is unknown
  * @param faults number of injected faults, by kind
- * @param changes number of configuration changes by kind, and of the buckets that they moved; null if the system has no
- *     configuration
+ * @param changes number of configuration changes by kind, and number of buckets that were moved; null if the system has
+ *     no configuration
  * @param longestUnavailabilitySeconds the longest time during which no client got a result
  * @param unavailableFromSeconds when that time began, on the clock of the event log
  * @param verdict whether the run has passed

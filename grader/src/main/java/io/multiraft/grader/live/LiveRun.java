@@ -23,10 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 public final class LiveRun {
     private static final int CLIENTS = 8;
 
-    /** How long each step may take, for example the start of a process; long enough for slow machines. */
+    /** How long each phase of a run may take, for example the start of a process; long enough for slow machines. */
     private static final long TIMEOUT_SECONDS = 300;
 
-    /** A run is aborted after this multiple of its planned length plus {@link #RUN_LIMIT_EXTRA_SECONDS}. */
+    /** A run is aborted after {@code RUN_LIMIT_FACTOR * planned seconds + RUN_LIMIT_EXTRA_SECONDS} seconds. */
     private static final long RUN_LIMIT_FACTOR = 10;
 
     private static final long RUN_LIMIT_EXTRA_SECONDS = 1_800;
@@ -47,9 +47,7 @@ public final class LiveRun {
     /** Why the run cannot give a verdict, if it cannot. */
     private Optional<String> inconclusiveReason = Optional.empty();
 
-    /**
-     * Whether the final cleanup has begun, at the end of the run or in the shutdown hook. Only one of them may do it.
-     */
+    /** Whether the final cleanup has begun. Either the run's own thread or the shutdown hook cleans up, never both. */
     private final AtomicBoolean isClosing = new AtomicBoolean();
 
     private LiveRun(boolean isSharded, Implementations code, LiveSetup setup, PrintWriter out) {

@@ -86,8 +86,8 @@ public record LiveSchedule(
             Kind.SLOW, List.of(Target.LEADER, Target.FOLLOWER)));
 
     /**
-     * A schedule begins with one fault of every kind. Later faults are drawn from this list. Those that are listed
-     * several times are more likely.
+     * A schedule begins with one fault of every kind. The kinds of later faults are drawn from this list. Kinds that
+     * are listed several times are more likely.
      */
     private static final List<Kind> LATER_KINDS = List.of(
             Kind.KILL, Kind.KILL, Kind.KILL, Kind.CUT, Kind.CUT, Kind.PAUSE, Kind.CUT_ONE_WAY, Kind.SLOW, Kind.PAUSE);

@@ -133,7 +133,10 @@ final class LiveSystem implements AutoCloseable {
         };
     }
 
-    /** The servers to which those of {@code group} connect: all if the group owns buckets, otherwise its own. */
+    /**
+     * The servers to which the members of {@code group} connect: all servers if the group owns buckets, otherwise only
+     * its own members.
+     */
     private static List<String> peers(ProcessGroup group, Map<String, List<String>> groups) {
         return layers(group.name()).equals(ProcessLayers.SHARD_SERVER)
                 ? groups.values().stream().flatMap(List::stream).toList()
@@ -152,7 +155,10 @@ final class LiveSystem implements AutoCloseable {
         return destination.createClient(code, options);
     }
 
-    /** Number of keys to which {@link KvClients} append tokens at a time. They use as many other keys. */
+    /**
+     * Number of keys to which the {@link KvClients} append tokens at any one time. The clients use the same number of
+     * keys for their other writes.
+     */
     int keyCount() {
         return reconfigurer.isPresent() ? 4 : 2;
     }

@@ -79,7 +79,7 @@ final class ProcessGroup implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Stops the process with SIGSTOP. */
+    /** Pauses the process with SIGSTOP. */
     void pause(String name) {
         paused.add(name);
         process(name).pause();
@@ -93,16 +93,16 @@ final class ProcessGroup implements AutoCloseable {
 
     /** The leader with the highest term among the running servers, if there is one. */
     Optional<String> leader() {
-        List<String> candidates = new ArrayList<>();
+        List<String> runningServers = new ArrayList<>();
         for (String name : serverNames()) {
             if (process(name).isAlive() && !paused.contains(name) && addresses.containsKey(name)) {
-                candidates.add(name);
+                runningServers.add(name);
             }
         }
         String leader = StatusQuery.query(
-                        candidates.stream().map(addresses::get).toList())
+                        runningServers.stream().map(addresses::get).toList())
                 .leader();
-        return candidates.stream()
+        return runningServers.stream()
                 .filter(name -> addresses.get(name).text().equals(leader))
                 .findFirst();
     }

@@ -6,6 +6,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.sim.SimRandom;
@@ -22,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Changes the configuration at random, in its own thread: groups join and leave, and buckets move. Groups that have
- * left keep running and may join again. The same seed gives the same sequence of changes, as long as no command fails. Some changes follow
- * the previous one without a pause.
+ * left keep running and may join again. The same seed gives the same sequence of changes, as long as no command fails.
+ * Some changes follow the previous one without a pause.
  */
 final class Reconfigurer implements AutoCloseable {
     /** Id of this class's own stream of random numbers, see {@link SimRandom#of}. */
@@ -32,8 +33,7 @@ final class Reconfigurer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Maximum number of queries, each waiting up to {@link #TIMEOUT}, before the config servers count as
-     * unavailable.
+     * Maximum number of attempts of a command that must succeed. Each attempt waits up to {@link #TIMEOUT}.
      */
     private static final int ATTEMPTS = 60;
 
@@ -87,7 +87,8 @@ final class Reconfigurer implements AutoCloseable {
 
     /**
      * Returns the counters. {@code join}, {@code leave} and {@code move} count the changes of each kind.
-     * {@code migrations} counts the changes that moved buckets between groups, and {@code buckets-moved} the buckets.
+     * {@code migrations} counts the changes that moved buckets between groups. {@code buckets-moved} counts the buckets
+     * that these changes moved.
      */
     synchronized Map<String, Long> counts() {
         return new LinkedHashMap<>(counts);
@@ -116,7 +117,12 @@ final class Reconfigurer implements AutoCloseable {
      */
     void joinAll() {
         queryLatest();
-        while (!groupsNotJoined().isEmpty()) {
+        for (int attempt = 1; !groupsNotJoined().isEmpty(); attempt++) {
+            Violation.unless(
+                    attempt <= ATTEMPTS,
+                    Property.LIVENESS,
+                    () -> "The groups " + groupsNotJoined().keySet() + " have not joined after " + ATTEMPTS
+                            + " Join commands.");
             execute(
                     "join",
                     ConfigCommands.join(groupsNotJoined()),
@@ -192,9 +198,8 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     /**
-     * Executes a command and logs its effect. If the client gives up, only a query of the configuration
-     * shows whether the command has taken effect
-     * so far; it may still take effect later.
+     * Executes a command and logs its effect. If the client gives up, the outcome is unknown. The configuration is
+     * therefore queried afterwards, but the command may still take effect after this query.
      */
     private void execute(String kind, ConfigCommand command, String description) {
         ConfigResult result = configClient.execute(command);
@@ -224,8 +229,7 @@ final class Reconfigurer implements AutoCloseable {
         counts.merge(kind, 1L, Long::sum);
         counts.merge("migrations", moved > 0 ? 1L : 0L, Long::sum);
         counts.merge("buckets-moved", moved, Long::sum);
-        eventLog.append(description + ": version " + latest.version() + ", " + moved
-                + (moved == 1 ? " bucket moves" : " buckets move"));
+        eventLog.append(description + ": version " + latest.version() + ", " + Quantity.of(moved, "bucket") + " moved");
     }
 
     private void queryLatest() {

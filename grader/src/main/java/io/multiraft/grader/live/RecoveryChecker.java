@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * acknowledged write.
  */
 final class RecoveryChecker {
-    private static final long PROBE_INTERVAL_MILLIS = 100;
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private static final String FIRST_KEY = "k0.0";
 
@@ -67,7 +67,7 @@ final class RecoveryChecker {
                         "All servers have been running and all links have been working for " + timeoutSeconds
                                 + " s, but no server replies to a read: " + describeDeployment() + ".");
             }
-            Thread.sleep(PROBE_INTERVAL_MILLIS);
+            Thread.sleep(POLL_INTERVAL_MILLIS);
             result = clients.read(key);
         }
         return recorder.historyChecker().lastReadValue();
@@ -92,7 +92,7 @@ final class RecoveryChecker {
                         "All servers have been running and all links have been working for " + timeoutSeconds
                                 + " s, but a server has not applied all committed entries: " + describe(group) + ".");
             }
-            Thread.sleep(PROBE_INTERVAL_MILLIS);
+            Thread.sleep(POLL_INTERVAL_MILLIS);
         }
     }
 

@@ -69,8 +69,8 @@ final class RunFolder {
     }
 
     /**
-     * Saves the history, so that {@code ./lab check FOLDER --explain} can read it. Also saves a picture of a history
-     * that is not linearizable.
+     * Saves the history, so that {@code ./lab check FOLDER --explain} can read it. If the history is not linearizable,
+     * also saves a timeline of it as an HTML page.
      */
     <S> void save(
             RecordedHistory<S, KvModel.Input, KvModel.Output> history, Verdict<KvModel.Input, KvModel.Output> verdict) {

@@ -44,8 +44,8 @@ final class ServerProcess {
      * Prepares a server without starting it.
      *
      * @param name name of the server, for messages
-     * @param command command line that starts the server. It must print a line when it listens and another when it is
-     *     ready, and exit when its standard input is closed
+     * @param command command line that starts the server. The server must print a line when it listens and another when
+     *     it is ready, and must exit when its standard input is closed
      * @param log file for its output
      * @param onPort called after each start with the port at which the server listens
      */
@@ -56,7 +56,9 @@ final class ServerProcess {
         this.onPort = onPort;
     }
 
-    /** Starts the process, without waiting until it is ready. Does nothing if it is running or has been closed. */
+    /**
+     * Starts the process, without waiting until it is ready. Does nothing if it is running, or after {@link #close}.
+     */
     synchronized void start() {
         if (isClosed || isAlive()) {
             return;
@@ -118,7 +120,7 @@ final class ServerProcess {
         kill();
     }
 
-    /** Stops the process with SIGSTOP. */
+    /** Pauses the process with SIGSTOP. */
     void pause() {
         signal("STOP");
     }

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Creates the processes of servers. Each server listens at a free port and is reached only through proxies.
- * Each server has one proxy for clients. That proxy's address also identifies the server in {@code --peers}.
- * Traffic between servers goes through other proxies:
- * {@code --route A=B} tells a server to reach its peer A through the proxy B.
+ * Creates the processes of servers. Each server listens at a free port and is reached only through proxies. Each server
+ * has one proxy for clients, whose address also identifies the server in {@code --peers}. Traffic between servers goes
+ * through other proxies: {@code --route A=B} tells a server to reach its peer A through the proxy B.
  */
 final class ServerProcessFactory {
     private final LiveSetup setup;

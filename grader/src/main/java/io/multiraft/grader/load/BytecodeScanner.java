@@ -35,7 +35,7 @@ public final class BytecodeScanner {
     private static final Set<String> EXIT_METHODS =
             Set.of("java/lang/System.exit", "java/lang/Runtime.exit", "java/lang/Runtime.halt");
 
-    /** Whether and when these errors occur depends on the machine and on the JIT compiler. */
+    /** Code must not catch these errors: whether and when they occur depends on the machine and on the JIT compiler. */
     private static final Set<String> MACHINE_ERRORS = Set.of(
             "java/lang/InternalError",
             "java/lang/OutOfMemoryError",
@@ -54,9 +54,10 @@ public final class BytecodeScanner {
     /**
      * All findings, without duplicates.
      *
-     * @param forbidden uses that could affect the machine, other tests or the grading, and what to use instead; such
-     *     code must not be run
-     * @param nondeterministic uses that make the result of a run depend on more than its seed, and what to use instead
+     * @param forbidden uses that could affect the machine, other tests or the grading, each with advice on what to use
+     *     instead; such code must not be run
+     * @param nondeterministic uses that make the result of a run depend on more than its seed, each with advice on what
+     *     to use instead
      * @param exits calls that end the process; they are allowed, because the grader detects them when it runs the code
      */
     public record Findings(List<String> forbidden, List<String> nondeterministic, List<String> exits) {
@@ -82,8 +83,8 @@ public final class BytecodeScanner {
     }
 
     /**
-     * Scans the classes of a compiled package. Changed copies of given classes, which a mutant or variant can contain,
-     * are skipped.
+     * Scans the classes of a compiled package. A mutant or variant can also contain modified copies of framework
+     * classes; these are skipped.
      */
     public static Findings scan(CompiledPackage compiled) {
         return scan(Path.of(compiled.folder()), compiled.packageName().replace('.', '/') + "/");
@@ -147,7 +148,7 @@ public final class BytecodeScanner {
         }
         Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
                 .filter(supertype -> !types.isOwn(supertype))
-                .forEach(supertype -> NodeApi.restrictionOfSubtype(supertype)
+                .forEach(supertype -> NodeApi.restrictionOfExtending(supertype)
                         .ifPresent(restriction -> report(
                                 restriction, type.sourceFile + " declares a subtype of " + displayName(supertype))));
     }
@@ -186,7 +187,7 @@ public final class BytecodeScanner {
                 } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
                     checkHandles(lambda);
                 } else if (instruction instanceof TypeInsnNode use && use.getOpcode() != Opcodes.NEW) {
-                    checkType(use.desc); // instead of NEW, the call of the constructor is reported
+                    checkType(use.desc); // NEW is skipped, because the call of the constructor is reported
                 } else if (instruction instanceof LdcInsnNode constant
                         && constant.cst instanceof Type literal
                         && literal.getSort() == Type.OBJECT) {
@@ -235,7 +236,7 @@ public final class BytecodeScanner {
             } else if (name.equals("hashCode") && isIdentityHash(declaring)) {
                 return Optional.of(Restriction.IDENTITY);
             } else if (declaring.equals("java/util/stream/StreamSupport") && !isLastArgumentFalse()) {
-                return Optional.of(Restriction.THREADS); // this argument says whether the stream is parallel
+                return Optional.of(Restriction.THREADS); // the last argument says whether the stream is parallel
             }
             boolean isLibraryType = !types.isOwn(owner) && !owner.startsWith("[");
             return NodeApi.restrictionOf(isLibraryType ? owner : declaring, declaring, name, descriptor);
@@ -243,7 +244,7 @@ public final class BytecodeScanner {
 
         private boolean isLastArgumentFalse() {
             AbstractInsnNode previous = current.getPrevious();
-            // a frame is not skipped: it marks the target of a jump, which can bring another value
+            // stack map frames are not skipped: they mark jump targets, where the argument can have another value
             while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
                 previous = previous.getPrevious();
             }

@@ -41,8 +41,8 @@ public final class CodeUnderTest {
     }
 
     /**
-     * The place in the code under test and its callers, or else the innermost place outside of the Java library, in the
-     * form {@code " at …"}; an empty text if there is none.
+     * Describes the innermost frame of the code under test and its callers, in the form {@code " at …"}. If there is no
+     * such frame, describes the innermost frame outside of the Java library. Empty if there is neither.
      */
     public static String location(List<StackTraceElement> frames) {
         return innermostFrame(frames)
@@ -58,7 +58,7 @@ public final class CodeUnderTest {
     private static String callers(StackTraceElement innermost, List<StackTraceElement> frames) {
         List<String> callers = frames.stream()
                 .filter(frame -> CLASSES.matcher(frame.getClassName()).matches())
-                .filter(frame -> frame.getLineNumber() > 0) // the compiler generates methods without lines
+                .filter(frame -> frame.getLineNumber() > 0) // generated methods have no line numbers
                 .map(CodeUnderTest::fileAndLine)
                 .distinct()
                 .filter(place -> !place.equals(fileAndLine(innermost)))

@@ -16,7 +16,7 @@ public record CompiledLayers(Map<Layer, CompiledPackage> layers) {
         layers = layers.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(layers));
     }
 
-    /** Returns a copy in which {@code replacement} replaces all layers of the same package. */
+    /** Returns a copy in which {@code replacement} is used for all layers whose package has the same name. */
     public CompiledLayers with(CompiledPackage replacement) {
         Map<Layer, CompiledPackage> newLayers = new EnumMap<>(Layer.class);
         newLayers.putAll(layers);

@@ -50,8 +50,8 @@ final class FieldUses {
             + "|java/util/Collections\\.(empty|singleton|unmodifiable|nCopies).*|java/util/stream/Stream\\.toList");
 
     /**
-     * Limits the memory of an analysis, which remembers all variables at each instruction. The largest honest methods
-     * need a tenth of it.
+     * Limits the memory for the analysis of a method, which stores all variables for each instruction. The largest
+     * methods of honest submissions need a tenth of this limit.
      */
     private static final long MAX_ANALYZED_VALUES = 20_000_000;
 
@@ -126,8 +126,8 @@ final class FieldUses {
     }
 
     /**
-     * Remembers for each value by which instructions it was created, and inspects what happens to the values of the
-     * examined fields.
+     * Tracks which instructions have created each value, and inspects what happens to the values of the examined
+     * fields.
      */
     private final class UseInterpreter extends SourceInterpreter {
         private final String sourceFile;
@@ -229,7 +229,7 @@ final class FieldUses {
             return type.getSort() < Type.ARRAY || type.getClassName().equals("java.lang.String");
         }
 
-        /** Whether a method only reads its receiver, or the receiver is no collection or array. */
+        /** Whether a call only reads its receiver. Also true if the receiver is not a collection or array. */
         private static boolean isReading(MethodInsnNode call) {
             return !(call.owner.startsWith("java/util/") || call.owner.startsWith("["))
                     || READING_METHODS.matcher(call.name).matches();

@@ -8,8 +8,8 @@ import org.objectweb.asm.tree.FieldNode;
 /**
  * The type of a field.
  *
- * @param name name as in class files, for example {@code java/util/List}; {@code [} for an array, whose component type
- *     is its only argument; one letter for a primitive type; {@code ?} for a type variable or a wildcard without bounds
+ * @param name internal name, for example {@code java/util/List}; {@code [} for an array, whose component type is its
+ *     only argument; one letter for a primitive type; {@code ?} for a type variable or a wildcard without bounds
  * @param arguments type arguments
  */
 record GenericType(String name, List<GenericType> arguments) {
@@ -65,7 +65,7 @@ record GenericType(String name, List<GenericType> arguments) {
                     }
                     position++;
                 } else {
-                    name.append(next == '.' ? '$' : next); // an inner class of a generic class
+                    name.append(next == '.' ? '$' : next); // '.' precedes an inner class of a generic class
                 }
             }
             return new GenericType(name.toString(), List.copyOf(arguments));

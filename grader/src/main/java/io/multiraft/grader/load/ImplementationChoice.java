@@ -37,7 +37,7 @@ public record ImplementationChoice(String defaultImplementation, Map<Layer, Stri
         return new ImplementationChoice(defaultImplementation, newOverrides);
     }
 
-    /** The implementation of each of {@code layers} by its {@linkplain Layer#label label}. */
+    /** Maps the {@linkplain Layer#label label} of each of {@code layers} to its implementation. */
     public Map<String, String> byLabel(List<Layer> layers) {
         Map<String, String> byLabel = new LinkedHashMap<>();
         layers.forEach(layer -> byLabel.put(layer.label(), of(layer)));

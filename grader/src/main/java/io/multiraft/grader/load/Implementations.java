@@ -87,8 +87,9 @@ public final class Implementations {
     }
 
     /**
-     * The folder in {@code lab.home} if it is set. Otherwise, the first folder with the launcher {@code lab}: the
-     * current folder, one of its parents, or a folder that contains this program.
+     * The folder in the system property {@code lab.home}, if it is set. Otherwise, the first of these folders that
+     * contains the launcher {@code lab}: the current folder, one of its parents, or a folder that contains this
+     * program.
      */
     private static Path home() {
         String named = System.getProperty("lab.home");

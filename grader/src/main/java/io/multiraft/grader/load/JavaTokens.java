@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 
 /** Splits Java source code into tokens. */
 public final class JavaTokens {
-    /** Comments and literals match even if they are not closed. Searching their end repeatedly would take quadratic time. */
+    /**
+     * Comments and literals match even if they are not closed. Otherwise, the repeated search for their end would take
+     * quadratic time.
+     */
     private static final Pattern TOKEN = Pattern.compile(
             "(?<space>\\s*+)(?<text>//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\".*?\"\"\"|\"(?:[^\"\\\\\n]|\\\\.)*+\"?"
                     + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|[\\p{L}\\p{N}_$]++|.)?",

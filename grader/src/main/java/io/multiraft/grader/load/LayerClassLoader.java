@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Loads the classes of one {@link CompiledPackage}. All classes in its folder come from there; the framework and the
- * libraries come from the parent class loader. The grader and all other implementations are hidden. Code that the
- * {@link BytecodeScanner} forbids is not loaded.
+ * Loads the classes of one {@link CompiledPackage}. Classes that are in its folder are loaded from that folder; the
+ * framework and the libraries come from the parent class loader. The grader and all other implementations are hidden.
+ * Code that the {@link BytecodeScanner} forbids is not loaded.
  *
  * <p>The folder contains classes of other packages only if a mutant or variant replaces classes of the framework.
  */
@@ -78,8 +78,8 @@ final class LayerClassLoader extends URLClassLoader {
     }
 
     /**
-     * Finds the only class that implements {@code factory}. The returned factory creates a new instance of this class
-     * for each call, with the constructor without parameters, so that nodes cannot share the fields of a factory.
+     * Finds the only class that implements {@code factory}. For each call, the returned factory creates a new instance
+     * of that class with its no-argument constructor, so that nodes cannot share the fields of a factory.
      *
      * @throws ImplementationException if there is no such class or more than one, or if it cannot be instantiated
      */

@@ -49,7 +49,10 @@ public final class LayerCompiler {
     private static final String COMPLETE_MARKER = "complete";
     private static final String REFERENCE = "reference";
 
-    /** Far more than any step has. A report lists them, and no time limit applies while it is printed. */
+    /**
+     * Far more open methods than any step has. The limit is needed because a report lists them all, and no time limit
+     * applies while it is printed.
+     */
     private static final int MAX_OPEN_METHODS = 100;
 
     /** Compiles sources into an empty folder. */
@@ -107,7 +110,7 @@ public final class LayerCompiler {
      * {@link io.multiraft.node.TodoException}. Layers that the user has chosen individually are never replaced. In a
      * repository without the reference, the choice remains unchanged.
      *
-     * @param onNotice receives a line for each lab of which the reference runs instead of the chosen implementation
+     * @param onNotice receives a line for each lab in which the reference replaces the chosen implementation
      */
     public ImplementationChoice replaceUnfinishedLayers(
             ImplementationChoice choice, List<Layer> layers, Consumer<String> onNotice) {
@@ -166,7 +169,7 @@ public final class LayerCompiler {
                 }
             });
         } catch (ConcurrentModificationException e) {
-            return compile(tree); // the classes belong to other sources than the hash
+            return compile(tree); // the sources have changed since they were hashed
         }
     }
 

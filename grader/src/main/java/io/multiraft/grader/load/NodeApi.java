@@ -13,9 +13,11 @@ import java.util.stream.Stream;
 import org.objectweb.asm.Type;
 
 /**
- * The types and members that code under test may use. The file {@code node-api.txt} lists those of the libraries. In
- * addition, everything that students are given is allowed, except for the code that connects nodes with real networks
- * and disks. The methods that return a {@link Restriction} take the names of types in class files, for example
+ * The types and members that code under test may use. The file {@code node-api.txt} lists what is allowed of the JDK,
+ * protobuf and gRPC. The framework of the labs is allowed too, except for the code that connects nodes with real
+ * networks and disks.
+ *
+ * <p>The methods that return a {@link Restriction} expect the JVM's internal names of types, for example
  * {@code java/util/Map$Entry}.
  */
 final class NodeApi {
@@ -25,25 +27,25 @@ final class NodeApi {
     /** Members of generated classes through which any field or method can be reached. */
     private static final String REFLECTIVE_MEMBERS = "getDescriptor.*|getValueDescriptor|internal.*|register.*";
 
-    private static final NodeApi CURRENT = new NodeApi(readLines());
+    private static final NodeApi INSTANCE = new NodeApi(readLines());
 
-    /** Which members of a type are allowed: only those in {@code names}, or all others. */
-    private record Members(boolean onlyNamed, Set<String> names) {
+    /** The allowed members of a type. {@code names} is an allow list if {@code isAllowList}, otherwise a deny list. */
+    private record Members(boolean isAllowList, Set<String> names) {
         boolean allow(String name, String overload) {
-            return onlyNamed == (names.contains(name) || names.contains(overload));
+            return isAllowList == (names.contains(name) || names.contains(overload));
         }
     }
 
     private final Map<String, Members> types = new HashMap<>();
-    private final Set<String> supertypes = new HashSet<>();
+    private final Set<String> extendableTypes = new HashSet<>();
 
     private NodeApi(List<String> lines) {
-        boolean inSubtypesSection = false;
+        boolean inExtendableSection = false;
         for (String line : lines) {
             if (line.startsWith("[")) {
-                inSubtypesSection = line.equals("[subtypes]");
-            } else if (inSubtypesSection) {
-                supertypes.add(line);
+                inExtendableSection = line.equals("[extendable]");
+            } else if (inExtendableSection) {
+                extendableTypes.add(line);
             } else {
                 List<String> words = List.of(line.split(" "));
                 types.put(
@@ -65,16 +67,16 @@ final class NodeApi {
     /** The restriction that a reference to {@code type} violates, if any. */
     static Optional<Restriction> restrictionOf(String type) {
         String name = sourceName(type);
-        return CURRENT.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.explaining(name, "type"));
+        return INSTANCE.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.explaining(name, "type"));
     }
 
     /** The restriction that a class violates by extending or implementing {@code supertype}, if any. */
-    static Optional<Restriction> restrictionOfSubtype(String supertype) {
+    static Optional<Restriction> restrictionOfExtending(String supertype) {
         String name = sourceName(supertype);
         boolean isAllowed = isFramework(name)
                 || isException(name)
-                || CURRENT.supertypes.contains(name)
-                || CURRENT.supertypes.contains(enclosingName(name) + ".*");
+                || INSTANCE.extendableTypes.contains(name)
+                || INSTANCE.extendableTypes.contains(enclosingName(name) + ".*");
         return isAllowed ? Optional.empty() : Optional.of(Restriction.explaining(name, "type"));
     }
 
@@ -87,15 +89,15 @@ final class NodeApi {
      */
     static Optional<Restriction> restrictionOf(String type, String declaringType, String member, String descriptor) {
         String name = member.equals("<init>") ? "new" : member;
-        if (!CURRENT.isAllowed(sourceName(declaringType), name, name + parameters(descriptor))) {
+        if (!INSTANCE.isAllowed(sourceName(declaringType), name, name + parameters(descriptor))) {
             return Optional.of(Restriction.explaining(sourceName(declaringType), name));
         }
         return restrictionOf(type).map(restriction -> Restriction.explaining(sourceName(type), name));
     }
 
-    /** The listed members of each listed type. For tests. */
+    /** For each type in {@code node-api.txt}, the names on its allow list or deny list. For tests. */
     static Map<String, Set<String>> listed() {
-        return CURRENT.types.entrySet().stream()
+        return INSTANCE.types.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, each -> each.getValue().names()));
     }
@@ -120,15 +122,21 @@ final class NodeApi {
         return members == null ? isAllowed(type) : members.allow(member, overload);
     }
 
-    /** The listed outer type whose line also allows the nested {@code type}; empty if there is none. */
+    /**
+     * The nearest enclosing type of {@code type} that occurs in {@code node-api.txt}. Empty if there is none, or if it
+     * has an allow list, because its nested types are then forbidden.
+     */
     private Optional<String> outerType(String type) {
         return Stream.iterate(enclosingName(type), name -> !name.isEmpty(), NodeApi::enclosingName)
                 .filter(types::containsKey)
                 .findFirst()
-                .filter(outer -> !types.get(outer).onlyNamed());
+                .filter(outer -> !types.get(outer).isAllowList());
     }
 
-    /** Whether {@code type} belongs to the given code, without the part for real networks and disks. */
+    /**
+     * Whether {@code type} belongs to this project, but not to its code for real networks and disks. This is also true
+     * for the grader's own classes, which {@link LayerClassLoader} refuses to load.
+     */
     private static boolean isFramework(String type) {
         return type.startsWith(FRAMEWORK) && HOST_PACKAGES.stream().noneMatch(type::startsWith);
     }

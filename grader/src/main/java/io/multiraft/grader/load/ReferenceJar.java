@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
 public record ReferenceJar(Path file, String packageName) {
     private static final String CLASS_SUFFIX = ".class";
 
-    /** Name of the folder of a student's repository that contains these jars. */
+    /** Name of the folder for these jars in a student's repository. */
     public static final String FOLDER = "reference";
 
     /** Name of the jar for {@code lab}, for example {@code lab1-reference.jar}. */

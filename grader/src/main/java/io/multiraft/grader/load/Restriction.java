@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Why code under test must not use a part of the Java API, and what to use instead. The first constant whose pattern
- * matches explains a use that {@link NodeApi} does not allow.
+ * Why code under test must not use a part of the Java API, and what to use instead. If {@link NodeApi} does not allow a
+ * use, the first constant whose pattern matches this use provides the explanation.
  */
 enum Restriction {
     CLOCK(

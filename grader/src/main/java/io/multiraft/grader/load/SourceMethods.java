@@ -28,10 +28,10 @@ public final class SourceMethods {
 
     private static final Set<String> KEYWORDS = Set.of("if", "for", "while", "switch", "catch", "synchronized", "try");
 
-    private static final Pattern EXCEPTION = Pattern.compile(
+    private static final Pattern TODO_EXCEPTION = Pattern.compile(
             "new\\s+TodoException\\(\\s*\"([1-4][A-D])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
     private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
-    private static final Pattern COMMENT = Pattern.compile("//\\s*TODO ([1-4][A-D])\\b");
+    private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO ([1-4][A-D])\\b");
 
     /**
      * A method that is still to be written.
@@ -40,8 +40,8 @@ public final class SourceMethods {
      * @param line the number of the line that marks it as open
      * @param name class and name, for example {@code RaftNode.requestVote}
      * @param instruction what the method must do; empty if this is unknown
-     * @param throwsException whether it throws a {@link io.multiraft.node.TodoException}; false if it contains simple
-     *     code with which the earlier steps work
+     * @param throwsException whether it throws a {@link io.multiraft.node.TodoException}; false if it contains
+     *     placeholder code that is sufficient for the earlier steps
      */
     public record OpenMethod(
             String step, Path file, int line, String name, String instruction, boolean throwsException) {}
@@ -53,7 +53,7 @@ public final class SourceMethods {
 
     /** The methods in {@code file}. */
     public SourceMethods(Path file) {
-        this.text = new String(FileAccess.readBytes(file), StandardCharsets.UTF_8); // accepts other encodings, too
+        this.text = new String(FileAccess.readBytes(file), StandardCharsets.UTF_8); // tolerates invalid UTF-8
         this.file = file;
         this.lines = text.lines().toList();
         this.className = file.getFileName().toString().replace(".java", "");
@@ -69,7 +69,8 @@ public final class SourceMethods {
     /** The steps for which the sources of a lab still throw a {@link io.multiraft.node.TodoException}. */
     public static Set<String> unfinishedSteps(SourceTree tree) {
         return tree.files().stream()
-                .flatMap(file -> EXCEPTION.matcher(new SourceMethods(file).text).results())
+                .flatMap(file ->
+                        TODO_EXCEPTION.matcher(new SourceMethods(file).text).results())
                 .map(exception -> exception.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -89,12 +90,12 @@ public final class SourceMethods {
 
     private List<OpenMethod> openMethods() {
         List<OpenMethod> open = new ArrayList<>();
-        for (MatchResult found : EXCEPTION.matcher(text).results().toList()) {
+        for (MatchResult found : TODO_EXCEPTION.matcher(text).results().toList()) {
             String instruction =
                     found.group(2).replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("^\"|\"\\s*$", "");
             open.add(openMethod(found, instruction, true));
         }
-        for (MatchResult found : COMMENT.matcher(text).results().toList()) {
+        for (MatchResult found : TODO_COMMENT.matcher(text).results().toList()) {
             open.add(openMethod(found, summaryAbove(found), false));
         }
         open.sort((one, other) -> Integer.compare(one.line(), other.line()));
@@ -175,8 +176,8 @@ public final class SourceMethods {
     }
 
     /**
-     * The place in the student's code that {@code message} names in the form {@code (File.java:LINE)}, with the path of
-     * the file in the repository {@code home}.
+     * Searches {@code message} for a place of the form {@code (File.java:LINE)} that is in the student's code. Returns
+     * it as {@code PATH:LINE}, where the path is relative to the repository {@code home}.
      */
     public static Optional<String> locateFrame(Path home, String message) {
         return FRAME.matcher(message)

@@ -116,7 +116,9 @@ public record SourceTree(String name, Path root, String packageName) {
         }
     }
 
-    /** A hash of the names and contents of all source files. It is too long to find two sources with the same one. */
+    /**
+     * A hash of the names and contents of all source files. It is long enough that finding a collision is infeasible.
+     */
     public String hash() {
         Hasher hasher = Hashing.sha256().newHasher();
         for (Path file : files()) {

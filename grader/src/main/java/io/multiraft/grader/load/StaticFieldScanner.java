@@ -24,8 +24,8 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Finds static fields from which an object that can change is reachable. A field is accepted if its type is deeply
- * immutable, or if it holds collections or arrays of such types, and no code changes them.
+ * Finds static fields from which a mutable object is reachable. A field is accepted if its type is deeply immutable. A
+ * field that holds collections or arrays of such types is accepted if no code changes them.
  */
 final class StaticFieldScanner {
     private static final Pattern IMMUTABLE_TYPES = Pattern.compile(
@@ -44,14 +44,17 @@ final class StaticFieldScanner {
 
     private static final String INITIALISER = "<clinit>";
 
-    /** Name of the instruction that concatenates strings. Other dynamic instructions create functions. */
+    /** Name of the {@code invokedynamic} call that concatenates strings. The other such calls create functions. */
     private static final String CONCATENATION = "makeConcatWithConstants";
 
     private final TypeHierarchy types;
     private final List<ClassNode> classes;
     private final List<String> findings = new ArrayList<>();
 
-    /** Fields that hold containers, which must not change, and the static field through which each can be reached. */
+    /**
+     * Maps the key of each field that holds a container to the name of the static field through which it can be
+     * reached. These containers must not change.
+     */
     private final Map<String, String> containers = new LinkedHashMap<>();
 
     /** Classes with fields that hold functions. A function can refer to other objects. */
@@ -177,7 +180,10 @@ final class StaticFieldScanner {
                 .ifPresent(place -> findings.add(place + " can change the content of the static field " + field)));
     }
 
-    /** Reports functions and objects with mutable content that the static initialiser of {@code owner} creates. */
+    /**
+     * Reports each place where the static initialiser of {@code owner} creates a function with mutable content: a
+     * lambda, or an object that implements an interface.
+     */
     private void scanFunctions(ClassNode owner) {
         Set<MethodNode> calledMethods = new LinkedHashSet<>();
         addStaticMethods(owner.name, INITIALISER, "()V", calledMethods);
@@ -212,7 +218,10 @@ final class StaticFieldScanner {
                         || isConstant(name, classes.get(0), ""));
     }
 
-    /** Adds a static method of the classes under test, and those that it calls. */
+    /**
+     * Adds a static method of the classes under test to {@code methods}, and recursively the static methods that it
+     * calls.
+     */
     private void addStaticMethods(String owner, String name, String descriptor, Set<MethodNode> methods) {
         if (!types.isOwn(owner)) {
             return;

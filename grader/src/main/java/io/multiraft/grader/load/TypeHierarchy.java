@@ -16,8 +16,8 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
- * The classes under test and all types that they use, as their class files describe them. No class is loaded. Types
- * have the names of class files.
+ * The classes under test and all types that they use, as their class files describe them. No class is loaded. Types are
+ * identified by their internal names, for example {@code java/util/List}.
  */
 final class TypeHierarchy {
     private static final String OBJECT = "java/lang/Object";
@@ -72,8 +72,8 @@ final class TypeHierarchy {
     }
 
     /**
-     * Returns the type that declares a member: {@code type} or one of its supertypes. Instead of an internal class of a
-     * library, such as {@code AbstractStringBuilder}, returns the public class that inherits from it.
+     * Returns the type that declares a member: {@code type} or one of its supertypes. Instead of a non-public class of
+     * a library, such as {@code AbstractStringBuilder}, returns the public class that inherits from it.
      */
     String declaringType(String type, String member, String descriptor) {
         return declaringType(type, type, member, descriptor)
@@ -104,7 +104,7 @@ final class TypeHierarchy {
                 .allMatch(each -> (each.access & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE)) == 0);
     }
 
-    /** The types of the libraries from which classes under test inherit their code for a method of {@code type}. */
+    /** The library types from which the classes under test inherit their implementation of a method of {@code type}. */
     Stream<String> libraryImplementations(String type, String method, String descriptor) {
         return ownSubtypes(type).stream()
                 .map(each -> declaringType(each.name, method, descriptor))

@@ -2,7 +2,8 @@
 package io.multiraft.grader.mutants;
 
 /**
- * A patch is invalid. The message is a predicate that follows the name of the patch, for example "contains no diff".
+ * A patch is invalid. The message continues a sentence that begins with the name of the patch, for example "contains no
+ * diff".
  */
 public final class BadPatchException extends Exception {
     private static final long serialVersionUID = 1L;

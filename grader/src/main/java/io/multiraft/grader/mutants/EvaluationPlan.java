@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * The order in which tests are run on a mutant, chosen to kill it quickly: tests of its own step first, then all
  * others. In each of these two parts, randomized tests come last and run in slices of increasing size. Apart from that,
- * tests of later steps come before those of earlier steps, because they also use the earlier code.
+ * tests of steps after the mutant's step come before tests of steps before it, because later steps also use the mutated
+ * code.
  */
 final class EvaluationPlan {
 
@@ -23,7 +24,7 @@ final class EvaluationPlan {
 
     private EvaluationPlan() {}
 
-    /** The order for a mutant of {@code step}. If the step is empty, all tests form a single part. */
+    /** The order for a mutant of {@code step}. If {@code step} is the empty string, no step is preferred. */
     static List<Slice> of(List<TestCase> tests, String step) {
         List<Slice> plan = new ArrayList<>();
         List<TestCase> testsOfStep =

@@ -57,7 +57,7 @@ public record MutantReport(List<MutantResult> mutants, long killed, long total) 
      * @param property property that killed the mutant, or else the first one that was violated; null if none was
      * @param tests names of the tests that failed
      * @param schedules number of runs
-     * @param failures failures of these tests, without repetitions
+     * @param failures failures of the tests in {@code tests}, without repetitions
      * @param reason why the patch is invalid; empty if it is valid
      */
     public record MutantResult(

@@ -22,13 +22,16 @@ import java.util.Map;
 public final class PatchRebase implements AutoCloseable {
     private static final int CONTEXT_LINES = 3;
 
-    /** Excludes the skeletons, which would otherwise be taken for the old versions of files in the reference. */
+    /**
+     * A git pathspec that excludes the skeletons. Git could otherwise report a file of the reference as a renamed
+     * skeleton.
+     */
     private static final String NO_SKELETONS = ":(exclude,glob)lab*/src/main/java/io/multiraft/lab[1-4]/**";
 
     /**
      * Result of rewriting a patch.
      *
-     * @param changed whether the patch had to be rewritten; a patch with problems is left as it was
+     * @param changed whether the patch needed rewriting; the file is only rewritten if there are no problems
      * @param problems conflicts and compile errors; empty if the patch is good
      */
     public record Result(boolean changed, List<String> problems) {}
@@ -44,7 +47,7 @@ public final class PatchRebase implements AutoCloseable {
      * Prepares to rewrite patches that apply to {@code commit}.
      *
      * @param home the repository, with the present version in its working tree
-     * @param renames names that have changed since
+     * @param renames names that have changed since {@code commit}
      * @throws IllegalArgumentException if {@code commit} does not exist
      */
     public PatchRebase(Path home, String commit, Renames renames) {
@@ -63,12 +66,12 @@ public final class PatchRebase implements AutoCloseable {
     public Result rebase(PatchRepository.Entry entry, PatchFile.Kind kind) {
         try {
             List<String> lines = Files.readAllLines(entry.file());
-            int begin = UnifiedDiffParser.diffStart(lines);
+            int diffStart = UnifiedDiffParser.diffStart(lines);
             List<String> problems = new ArrayList<>();
-            List<String> rebased = new ArrayList<>(lines.subList(0, begin));
+            List<String> rebased = new ArrayList<>(lines.subList(0, diffStart));
             Path old =
                     Files.createDirectories(folder.path().resolve(entry.lab()).resolve(entry.id()));
-            List<String> files = extract(lines.subList(begin, lines.size()), old);
+            List<String> files = extract(lines.subList(diffStart, lines.size()), old);
             Map<String, String> before = new HashMap<>();
             for (String file : files) {
                 before.put(file, Files.exists(old.resolve(file)) ? Files.readString(old.resolve(file)) : "");

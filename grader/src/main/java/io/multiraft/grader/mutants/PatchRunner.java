@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs graded tests on patched copies of the reference. All copies run in the same worker process, unless it crashes,
- * and share the JIT-compiled simulator and oracles; each has its own class loader.
+ * so they share the JIT-compiled simulator and oracles. Each copy has its own class loader.
  */
 public final class PatchRunner implements AutoCloseable {
     private final long seed;

@@ -45,10 +45,10 @@ final class PatchedReference {
     }
 
     /**
-     * Compiles the packages that {@code patch} changes. If it changes given code, the packages that use this code get
-     * their own copy of it. Synchronized, because equal patches would use the same cache folder.
+     * Compiles the packages that {@code patch} changes. If the patch changes given code, each package that uses this
+     * code gets its own patched copy. Synchronized, because equal patches would use the same cache folder.
      *
-     * @param lab lab of the patch; it may change code of this lab and of earlier ones
+     * @param lab lab of the patch; the patch may change code of this lab and of earlier ones
      * @param folder empty folder for the patched sources
      */
     synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder) throws BadPatchException {
@@ -108,8 +108,9 @@ final class PatchedReference {
     }
 
     /**
-     * The given code that {@code changed} replaces, by its paths relative to the source folder: the changed files, and
-     * all files of the same package that use them, because these would otherwise use the original classes.
+     * The given code that {@code changed} replaces, as a map from paths relative to the source folder to file contents.
+     * Besides the changed files, the map contains all files of the same package that use them, because those users
+     * would otherwise refer to the original classes.
      */
     private Map<String, String> givenCode(Map<Path, String> changed) {
         Map<Path, String> files = new HashMap<>(changed);
@@ -223,8 +224,8 @@ final class PatchedReference {
         }
         List<String> lines = before.lines().toList();
         List<String> after = new ArrayList<>();
-        int end = 0; // of the previous hunk
-        int shift = 0; // of the previous hunk, compared with its line numbers
+        int end = 0; // index of the first line after the previous hunk
+        int shift = 0; // actual position of the previous hunk minus the position in its header
         for (AbstractDelta<String> hunk : hunks) {
             List<String> expected = hunk.getSource().getLines();
             int position = hunk.getSource().getPosition() + shift;

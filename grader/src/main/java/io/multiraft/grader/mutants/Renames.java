@@ -76,7 +76,8 @@ public final class Renames {
     }
 
     /**
-     * The new name for {@code name} in a file; empty if the table has none, or several.
+     * The new name for {@code name} in a file; empty if the table has no new name for it, or several. Renames of
+     * members of {@code type} take precedence.
      *
      * @param type the type that the file declares
      * @param source the text of the file: members of types that it does not mention are ignored

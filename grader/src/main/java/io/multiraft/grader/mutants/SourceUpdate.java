@@ -26,14 +26,14 @@ final class SourceUpdate {
     private final Function<String, Optional<String>> findNewName;
     /** The tokens of the old version as the new version writes them. */
     private final List<Token> updated = new ArrayList<>();
-    /** The indices of tokens that both versions have, perhaps under another name. */
+    /** The indices of the old tokens that the new version also has, perhaps under another name. */
     private final BitSet hasCounterpart = new BitSet();
 
     /**
      * Compares the old and the new version of a file.
      *
-     * @param findNewName a function that finds the new name of an identifier; called if the two versions do not show it
-     *     for an identifier in the same {@link #role}
+     * @param findNewName a function that finds the new name of an identifier; the fallback if comparing the two
+     *     versions does not reveal how the identifier was renamed in the same {@link #role}
      */
     SourceUpdate(String oldVersion, String newVersion, Function<String, Optional<String>> findNewName) {
         this.oldText = oldVersion;
@@ -53,7 +53,10 @@ final class SourceUpdate {
         return DiffUtils.diff(source, target, true).getDeltas();
     }
 
-    /** The text of each token; all comments and strings are equal, so that a rewritten one matches its old version. */
+    /**
+     * The text of each token. All comments and strings get the same placeholder, so that a rewritten one matches its
+     * old version.
+     */
     private static List<String> texts(List<Token> tokens) {
         return tokens.stream()
                 .map(token -> token.isProse() ? "\"\"" : token.text())
@@ -84,19 +87,19 @@ final class SourceUpdate {
         List<Token> result = new ArrayList<>();
         for (AbstractDelta<String> lines :
                 compare(oldText.lines().toList(), patched.lines().toList())) {
-            int first = firstOfLine(oldVersion, lines.getSource().getPosition());
+            int oldFrom = firstOfLine(oldVersion, lines.getSource().getPosition());
             int from = firstOfLine(tokens, lines.getTarget().getPosition());
             int to = firstOfLine(
                     tokens, lines.getTarget().getPosition() + lines.getTarget().size());
             for (int i = from; i < to; i++) {
                 Token token = tokens.get(i);
                 if (lines.getType() == DeltaType.EQUAL) {
-                    Token same = updated.get(first + i - from);
+                    Token same = updated.get(oldFrom + i - from);
                     boolean sameSpace =
-                            oldVersion.get(first + i - from).spaceBefore().equals(token.spaceBefore());
+                            oldVersion.get(oldFrom + i - from).spaceBefore().equals(token.spaceBefore());
                     result.add(sameSpace ? same : token.withText(same.text()));
                 } else {
-                    result.add(token.isName() ? token.withText(newName(tokens, i, first)) : token);
+                    result.add(token.isName() ? token.withText(newName(tokens, i, oldFrom)) : token);
                 }
             }
         }
@@ -113,8 +116,9 @@ final class SourceUpdate {
     }
 
     /**
-     * The new name of the identifier {@code patched.get(index)}: the one in the nearest place with the same {@link
-     * #role}; otherwise the one that {@link #findNewName} finds; otherwise the one in the nearest place.
+     * The new name of the identifier {@code patched.get(index)}. The first choice is the new name of its nearest
+     * occurrence with the same {@link #role} in the old version. The second choice is the result of {@link
+     * #findNewName}, and the third is the new name of its nearest occurrence with any role.
      *
      * @param near index in the old version of the place where the patch adds the identifier
      */
@@ -137,7 +141,10 @@ final class SourceUpdate {
                 .orElse(oldName);
     }
 
-    /** Tells a method from a variable, and a member of another object from one of this class. */
+    /**
+     * A key for how an identifier is used. It distinguishes methods from variables, and members of other objects from
+     * members of this class.
+     */
     private static String role(List<Token> tokens, int index) {
         boolean isMember = index > 0 && tokens.get(index - 1).text().equals(".");
         boolean isCalled =

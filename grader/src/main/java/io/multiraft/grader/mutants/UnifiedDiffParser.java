@@ -86,16 +86,17 @@ final class UnifiedDiffParser {
                     "has an invalid hunk header in line " + (header + 1) + ": " + lines.get(header));
         }
         checkedLines.add(lines.get(header));
-        int before = count(numbers.group(1));
-        int after = count(numbers.group(2));
+        int oldLinesLeft = count(numbers.group(1));
+        int newLinesLeft = count(numbers.group(2));
         int line = header + 1;
-        while (before > 0 || after > 0) {
-            // "end" is not valid in a hunk; editors may remove the space of an empty context line
+        while (oldLinesLeft > 0 || newLinesLeft > 0) {
+            // At the end of the file, the sentinel "end" makes the check below fail.
+            // An empty line is an empty context line whose leading space an editor has removed.
             String text = line == lines.size() ? "end" : lines.get(line).isEmpty() ? " " : lines.get(line);
             char kind = text.charAt(0);
-            before -= kind == ' ' || kind == '-' ? 1 : 0;
-            after -= kind == ' ' || kind == '+' ? 1 : 0;
-            if (" +-\\".indexOf(kind) < 0 || before < 0 || after < 0) {
+            oldLinesLeft -= kind == ' ' || kind == '-' ? 1 : 0;
+            newLinesLeft -= kind == ' ' || kind == '+' ? 1 : 0;
+            if (" +-\\".indexOf(kind) < 0 || oldLinesLeft < 0 || newLinesLeft < 0) {
                 throw new BadPatchException(
                         "has a hunk in line " + (header + 1) + " whose number of lines does not match its header");
             }

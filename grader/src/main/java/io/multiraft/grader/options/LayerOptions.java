@@ -29,11 +29,14 @@ public abstract class LayerOptions {
                     + " unfinished labs.")
     private String implementation;
 
-    /** Adds the implementations of single layers by their labels; null stands for an option that is missing. */
+    /**
+     * Adds the value of each per-layer option under the label of its layer. The value is null if the option was not
+     * given.
+     */
     abstract void addLayerOverrides(Map<String, String> implementationByLabel);
 
     /** Whether an implementation was requested, at least for one layer. */
-    public final boolean isGiven() {
+    public final boolean isSpecified() {
         Map<String, String> implementationByLabel = new HashMap<>();
         addLayerOverrides(implementationByLabel);
         return implementation != null || implementationByLabel.values().stream().anyMatch(Objects::nonNull);
@@ -62,7 +65,7 @@ public abstract class LayerOptions {
 
     /**
      * The implementations to run outside of the simulation. Without {@code --impl}, the reference replaces layers that
-     * are not finished; {@code onNotice} receives a line for each of their labs.
+     * are not finished. {@code onNotice} receives one line for each lab with a replaced layer.
      */
     public final ImplementationChoice runnableChoice(List<Layer> layers, Consumer<String> onNotice) {
         return implementation == null

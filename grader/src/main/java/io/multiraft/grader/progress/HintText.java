@@ -14,8 +14,8 @@ import java.util.Optional;
  *
  * @param topic what the hint is about; it identifies the hint
  * @param levels the texts of the levels, which students read one after the other
- * @param place where their code declares the method to look at, in the form {@code FILE:LINE}; empty if the hint names
- *     no method, or if the method was not found
+ * @param place where the student's code declares the method to look at, in the form {@code FILE:LINE}; empty if the
+ *     hint names no method, or if the method was not found
  */
 public record HintText(String topic, List<String> levels, Optional<String> place) {
 

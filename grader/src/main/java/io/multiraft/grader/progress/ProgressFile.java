@@ -105,7 +105,7 @@ public final class ProgressFile {
         write(new Content(currentStep, results, content.failure(), content.seenHint()));
     }
 
-    /** Stores which failure of {@code implementation} to fix first. */
+    /** Stores the failure to fix first, together with the {@code implementation} that was tested. */
     public void recordFailure(GradeReport report, ImplementationChoice implementation) {
         content = read(file);
         LastFailure failure = failureAfter(report, implementation);
@@ -127,7 +127,8 @@ public final class ProgressFile {
     }
 
     /**
-     * Whether the tested layers of the lab itself are the student's own. Those of earlier labs may be the reference.
+     * Whether the tested layers of the lab itself are the student's own. The layers of earlier labs may be the
+     * reference.
      */
     private static boolean isOwnCode(GradeReport.Lab lab) {
         return Layer.usedBy(lab.lab()).stream()
@@ -136,8 +137,8 @@ public final class ProgressFile {
     }
 
     /**
-     * The failure in {@code report} to fix first. If there is none, the previous failure, unless its test was run
-     * again.
+     * The failure in {@code report} to fix first. If the report has none, returns the previously stored failure, or
+     * null if the test of that failure was run again.
      */
     private LastFailure failureAfter(GradeReport report, ImplementationChoice implementation) {
         LastFailure previous = content.failure();
@@ -224,8 +225,8 @@ public final class ProgressFile {
     }
 
     /**
-     * The step that the student is working on: the first incomplete step of the last grading or after it. If there is
-     * none, the first incomplete step of all; empty if all are complete.
+     * The step that the student is working on: the first incomplete step at or after the step that the last grading
+     * reached. If there is none, returns the first incomplete step overall; empty if all steps are complete.
      */
     public Optional<StepProgress> currentStep(Collection<TestCase> tests) {
         List<StepProgress> steps = steps(tests);
@@ -239,7 +240,7 @@ public final class ProgressFile {
 
     /**
      * Returns how many of the {@code levels} of {@code hint} to show now, and stores this number. It is one more than
-     * the last time, up to {@code levels}, or 1 if the student last asked for another hint.
+     * the last time, up to {@code levels}, or 1 if the student last asked for a different hint.
      */
     public int advanceHint(String hint, int levels) {
         SeenHint seen = content.seenHint();

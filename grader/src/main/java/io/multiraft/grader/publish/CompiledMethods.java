@@ -15,8 +15,9 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Recognises certain compiled methods in any class, whatever its name and package are. A method is identified by its
- * jumps and the methods, fields and constants that it uses, in their order.
+ * A set of compiled methods that can be recognised in any class, whatever the name and package of that class are. The
+ * fingerprint of a method is the sequence of its <em>uses</em>: its jumps, and the methods, fields and constants that
+ * it refers to.
  */
 final class CompiledMethods {
     /** Shorter methods may be the same by chance. */
@@ -29,7 +30,7 @@ final class CompiledMethods {
         void visit(String method, List<String> uses, int firstLine);
     }
 
-    /** Adds those methods of a class whose first line {@code isIncluded} accepts. */
+    /** Adds those methods of a class whose first line number satisfies {@code isIncluded}. */
     void add(byte[] classFile, IntPredicate isIncluded) {
         visitMethods(classFile, (method, uses, firstLine) -> {
             if (isIncluded.test(firstLine)) {
@@ -104,7 +105,7 @@ final class CompiledMethods {
             uses.add("constant " + value);
         }
 
-        /** The package is left out, because that of the reference is not that of a student. */
+        /** The package is left out, because the reference and a student's code are in different packages. */
         private void addMember(String owner, String name) {
             uses.add(owner.substring(owner.lastIndexOf('/') + 1) + "." + name);
         }

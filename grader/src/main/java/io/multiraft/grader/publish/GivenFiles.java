@@ -24,7 +24,7 @@ public final class GivenFiles {
 
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
-    /** Finds the given code in {@code files}, the files of a student's repository by their path. */
+    /** Finds the given code in {@code files}, which maps the paths in a student's repository to file contents. */
     GivenFiles(SortedMap<String, byte[]> files) {
         files.forEach((name, content) -> {
             if (isGivenSource(name) || name.endsWith("pom.xml") || name.equals("lab") || name.endsWith(".jar")) {

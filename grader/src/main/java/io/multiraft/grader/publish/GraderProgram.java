@@ -27,7 +27,10 @@ final class GraderProgram {
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String OWN_CODE = "io/multiraft/";
 
-    /** The classes that the launcher puts into an archive, so that commands start faster. */
+    /**
+     * The file that lists the classes that the launcher puts into a class data sharing archive, so that commands start
+     * faster.
+     */
     private static final String CLASS_LIST = "classes.txt";
 
     private GraderProgram() {}
@@ -99,8 +102,8 @@ final class GraderProgram {
     }
 
     /**
-     * Removes hidden tests, and two kinds of solutions: the packages that students write, in which an instructor may
-     * have written code, and the reference, which is on the class path of the tests of this project.
+     * Removes the hidden tests, the packages that students write, and the reference. The students' packages may contain
+     * an instructor's own solution. The reference is on the class path when this project's tests run.
      */
     private static Jar forStudents(Jar code) {
         return code.without(name -> name.matches("io/multiraft/(lab\\d|solutions)/.*") || HiddenTests.contains(name));

@@ -16,8 +16,7 @@ public final class PublishedReference {
     private PublishedReference() {}
 
     /**
-     * The compiled reference of {@code lab} as a jar. It contains neither names of local variables nor numbers of
-     * lines.
+     * The compiled reference of {@code lab} as a jar. It contains neither local variable names nor line numbers.
      *
      * @param home root of the repository, which must contain the reference
      */

@@ -92,7 +92,10 @@ final class ReferenceDetector {
         return PATCH.matcher(text).find() ? Optional.of("it is a patch") : sources.find(text);
     }
 
-    /** Native libraries of macOS begin with the same four bytes, but have a smaller number where the version is. */
+    /**
+     * Checks the magic number and the major version. Native libraries of macOS have the same magic number, but a
+     * smaller number in the position of the version.
+     */
     private static boolean isClassFile(byte[] content) {
         return startsWith(content, 0xca, 0xfe, 0xba, 0xbe) && content.length > 7 && content[7] >= OLDEST_CLASS_VERSION;
     }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Recognises fragments of certain source code in any text: in a renamed file, in a patch, in a JSON string or in a page
- * of documentation. A fragment consists of {@value #LENGTH} tokens in a row. White space does not matter.
+ * A set of source code fragments that can be recognised in any text: in a renamed file, in a patch, in a JSON string or
+ * in a page of documentation. A fragment consists of {@value #LENGTH} tokens in a row. White space does not matter.
  */
 final class SourceFragments {
     /** Long enough that independent code does not contain the same fragment by chance. */
@@ -47,7 +47,9 @@ final class SourceFragments {
         visitFragments(source, isIncluded, (hash, firstLine) -> origins.remove(hash));
     }
 
-    /** Says where {@code text} first contains a fragment and where this comes from; empty if it contains none. */
+    /**
+     * Says where {@code text} first contains a fragment and where that fragment comes from; empty if it contains none.
+     */
     Optional<String> find(String text) {
         String[] found = new String[1];
         visitFragments(text, line -> true, (hash, firstLine) -> {
@@ -114,7 +116,7 @@ final class SourceFragments {
         return line.startsWith("import ", start) || line.startsWith("package ", start) ? line.length() : start;
     }
 
-    /** The end of the token that begins at {@code start}: a name, an integer, or one or more equal characters. */
+    /** The end of the token that begins at {@code start}: a name, an integer, or a run of the same character. */
     private static int endOfToken(String line, int start) {
         char first = line.charAt(start);
         boolean isWord = Character.isJavaIdentifierPart(first);

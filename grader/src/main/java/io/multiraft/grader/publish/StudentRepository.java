@@ -30,7 +30,7 @@ public final class StudentRepository {
     /** Only for students who do lab 4: the walk-through needs the complete system. */
     private static final String WALKTHROUGH = "docs/walkthrough.md";
 
-    /** Lines of {@code .gitignore} that prevail over the settings of a user, who may let Git ignore all jars. */
+    /** Lines of {@code .gitignore} that override a user's global Git settings, which may ignore all jars. */
     private static final String NEVER_IGNORED = "\n# needed to run ./lab\n!/grader/**\n!/reference/**\n";
 
     private final Path home;
@@ -114,7 +114,7 @@ public final class StudentRepository {
                 .replaceAll(",(\\s*])", "$1");
     }
 
-    /** False if {@code text} contains the name of a command that grades a step of a lab outside {@link #labs}. */
+    /** False if {@code text} names an IDE task "Grade STEP" for a lab that is not in {@link #labs}. */
     private boolean isForStudents(String text) {
         return LabStep.ALL.stream()
                 .filter(step -> !labs.contains(step.lab()))

@@ -82,6 +82,7 @@ public record GradeReport(
 
     /**
      * Why a test did not pass. Components that are not known are null or 0.
+     *
      * @param property violated property
      * @param layer label of the faulty layer
      * @param message facts about the failure

@@ -58,7 +58,10 @@ public final class JUnitXml {
         xml.writeEndElement();
     }
 
-    /** Number of tests with an error of the grader or, if {@code errors} is false, of all others that did not pass. */
+    /**
+     * If {@code errors} is true, counts the tests in which the grader itself failed. Otherwise counts the other tests
+     * that did not pass.
+     */
     private static String countNotPassed(GradeReport.Step step, boolean errors) {
         return Long.toString(step.tests().stream()
                 .filter(test -> test.status() != GradeReport.Status.PASSED

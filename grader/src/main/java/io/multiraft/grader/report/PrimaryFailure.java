@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Chooses the failure that is described in detail and should be fixed first. One bug usually makes many tests fail, so
  * this class looks for the failure closest to the cause: in the first failed step, it chooses the first {@link
- * TestKind} with a failure, and prefers violations by a single server to their consequences.
+ * TestKind} with a failure, and prefers a violation by a single server over the violations that follow from it.
  */
 public final class PrimaryFailure {
     private PrimaryFailure() {}

@@ -82,10 +82,11 @@ public final class TextReport {
             return;
         }
         if (step.tests().size() > 1 && allFailedForSameReason(step.tests())) {
-            String before = printedReasons.putIfAbsent(reasonOf(step.tests().get(0)), step.step());
+            String earlierStep =
+                    printedReasons.putIfAbsent(reasonOf(step.tests().get(0)), step.step());
             out.println("      FAIL all " + step.tests().size() + " tests for the same reason"
-                    + (before == null ? ":" : " as in step " + before));
-            if (before == null) {
+                    + (earlierStep == null ? ":" : " as in step " + earlierStep));
+            if (earlierStep == null) {
                 printReason(step.tests().get(0).failure());
             }
             return;
@@ -94,14 +95,15 @@ public final class TextReport {
     }
 
     private void printNextTask(GradeReport.Step step) {
-        String task = step.tests().stream()
+        // for example "1A: start an election in a new term"
+        String stepAndTask = step.tests().stream()
                 .filter(test -> test.status() == Status.NOT_STARTED)
                 .findFirst()
                 .orElseThrow()
                 .failure()
                 .message();
-        out.println("      to do in step " + task);
-        if (!task.startsWith(step.step()) || step.openMethods().isEmpty()) {
+        out.println("      to do in step " + stepAndTask);
+        if (!stepAndTask.startsWith(step.step()) || step.openMethods().isEmpty()) {
             return; // the task belongs to an earlier step, or no open method was found
         }
         out.println("      methods to write:");
@@ -167,10 +169,11 @@ public final class TextReport {
             case INCONCLUSIVE -> "inconclusive";
             case ERROR -> "ERROR";
         };
-        boolean isRepeated = test.status() == Status.FAILED && printedReasons.containsKey(reasonOf(test));
+        boolean isRepeated = test.status() != Status.NOT_STARTED
+                && test.failure() != null
+                && printedReasons.containsKey(reasonOf(test));
         printWithPoints(
-                "      " + mark + " " + test.title()
-                        + (isRepeated ? " (repeats an earlier " + test.failure().property() + ")" : ""),
+                "      " + mark + " " + test.title() + (isRepeated ? " (same reason as above)" : ""),
                 test.earned(),
                 test.points());
         if (test.status() == Status.NOT_STARTED) {
@@ -211,6 +214,7 @@ public final class TextReport {
                     String.format(
                             Locale.ROOT, "%.3f s of virtual time, event %d", failure.atSeconds(), failure.atEvent()));
         }
+        // a model-based test lists its events; a randomized test has a schedule, and lists its faults
         printParagraphs(out, WIDTH, failure.schedule() == null ? "events" : "faults", failure.story());
         printIfKnown("hint", failure.hint() == null ? null : failure.hint() + " (For more, enter ./lab hint.)");
         printIfKnown("handout", failure.handout());

@@ -48,8 +48,9 @@ final class CrossProcessCheck implements AutoCloseable {
                 : new RunOutcome.FailedOutsideRun(
                         outcome.totals(),
                         Property.DETERMINISM,
-                        "the same runs gave different results in a second Java process: the code depends on the iteration"
-                                + " order of a hash set or map whose elements have no hashCode method of their own");
+                        "the same runs gave different results in a second Java process: the code depends on the"
+                                + " iteration order of a hash set or map whose elements have no hashCode method of"
+                                + " their own");
     }
 
     @Override

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** Reports during which request the code under test called {@code System.exit}, and where, before the process ends. */
+/**
+ * If the code under test calls {@code System.exit}, reports the running request and the location of the call before the
+ * process ends.
+ */
 final class ExitReporter {
     private final Map<Thread, Worker.NumberedRequest> runningRequests = new ConcurrentHashMap<>();
     private final BiConsumer<Worker.NumberedRequest, String> onExit;

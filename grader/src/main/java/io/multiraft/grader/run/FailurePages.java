@@ -18,7 +18,7 @@ public final class FailurePages {
 
     /**
      * The latest page whose file name begins with {@code prefix}; empty if there is none. The name of a page begins
-     * with that of its test.
+     * with the name of its test.
      */
     public Optional<Path> latest(String prefix) {
         File[] pages = folder.toFile().listFiles((dir, name) -> name.startsWith(prefix) && name.endsWith(".html"));

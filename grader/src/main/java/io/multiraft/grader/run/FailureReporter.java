@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * failure, its trace, the faulty layer and the command that replays the run.
  */
 final class FailureReporter {
+    private static final int SCHEDULE_FORMAT_VERSION = 1;
+
     private final Path home;
     private final ImplementationChoice requested;
     private final FaultyLayerFinder faultyLayerFinder;
@@ -116,7 +118,9 @@ final class FailureReporter {
                 timelineFileFor(trace));
     }
 
-    /** The heading of the page that shows a run; {@code facts} is null if the run has passed. */
+    /**
+     * The heading of the page that shows a run; {@code facts} is the failure message, or null if the run has passed.
+     */
     static TimelinePage.Heading heading(
             TestCase test, Property property, String facts, List<String> story, String replay) {
         return new TimelinePage.Heading(
@@ -209,7 +213,10 @@ final class FailureReporter {
     }
 
     private static void store(TestCase test, RunOutcome outcome, Schedule schedule, Path file) {
-        Json.write(file, new StoredSchedule(1, test.name(), outcome.property(), outcome.message(), schedule));
+        Json.write(
+                file,
+                new StoredSchedule(
+                        SCHEDULE_FORMAT_VERSION, test.name(), outcome.property(), outcome.message(), schedule));
     }
 
     /** The file for the page that shows the run with this trace. */
@@ -249,7 +256,9 @@ final class FailureReporter {
         return command.toString();
     }
 
-    /** The name of a folder as one argument for a shell. A student may have chosen it. */
+    /**
+     * The name of a folder as one argument for a shell. The name needs quoting because a student may have chosen it.
+     */
     private static String quoted(String folder) {
         return folder.matches("[\\p{L}\\p{N}_./-]+")
                 ? folder

@@ -11,8 +11,9 @@ import java.util.Optional;
 
 /**
  * Finds the layer that causes a failure. It reruns the test once per layer, with the student's code for that layer and
- * the reference solution for the rest; the lowest layer that still fails is the faulty one. The violated property alone does not identify this
- * layer: if Raft forgets a vote, for example, this may only become visible as a stale read of the key-value store.
+ * the reference solution for the rest; the lowest layer that still fails is the faulty one. The violated property alone
+ * does not identify that layer: if Raft forgets a vote, for example, this may only become visible as a stale read of
+ * the key-value store.
  */
 final class FaultyLayerFinder {
     private static final String REFERENCE = "reference";

@@ -96,8 +96,9 @@ final class GradeReportBuilder {
     }
 
     /**
-     * Whether a step with open methods counts as not started. Some of its tests can fail without reaching a
-     * {@code TodoException}, because some open methods do nothing instead of throwing it.
+     * Whether a step with open methods counts as not started. It does if no test passed, none ended with a grader
+     * error, and at least one reached a {@code TodoException}. Failed tests are allowed, because some open methods do
+     * nothing instead of throwing that exception.
      */
     private static boolean isNotStarted(List<GradeReport.Test> tests) {
         return tests.stream().noneMatch(test -> test.status() == Status.PASSED || test.status() == Status.ERROR)

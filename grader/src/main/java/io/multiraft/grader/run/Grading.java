@@ -43,12 +43,15 @@ public final class Grading {
     /** Receives the progress of a grading. Several threads call it, but never at the same time. */
     @FunctionalInterface
     public interface Progress {
-        /** {@code completed} of {@code total} runs have ended or are not needed; there were {@code events} events. */
+        /**
+         * {@code completed} of {@code total} runs have ended or are not needed. {@code events} is the number of
+         * simulated events so far.
+         */
         void advanced(long completed, long total, long events);
 
         /**
-         * {@code test} has failed; {@code message} contains the facts. The report may describe the failure of an
-         * earlier run instead.
+         * {@code test} has failed; {@code message} contains the facts. The final report may describe a different
+         * failure of this test, if a run with a lower number also fails.
          */
         default void failed(TestCase test, Property property, String message) {}
     }
@@ -88,8 +91,8 @@ public final class Grading {
     /**
      * Creates a grading.
      *
-     * @param isolation if present, starts the processes that run the code under test, and this process judges it; if
-     *     empty, the process that runs the code also judges it
+     * @param isolation the sandbox that starts the processes for the code under test. If it is present, the code is
+     *     judged in this process. If it is empty, the process that runs the code also judges it
      */
     public Grading(
             Path home,
@@ -113,7 +116,10 @@ public final class Grading {
         this.progress = progress;
     }
 
-    /** All seeds that students know share one result. Secret seeds are not replaced by known ones. */
+    /**
+     * The seeds with which lower labs are graded. Seeds that students know are replaced by fixed ones, so that all such
+     * gradings share one cached result. Secret seeds are kept.
+     */
     static RunSeeds lowerLabSeeds(RunSeeds seeds) {
         return seeds.isSecret() ? seeds : RunSeeds.from(1);
     }
@@ -251,8 +257,8 @@ public final class Grading {
     }
 
     /**
-     * Lets the workers confirm all tests that have passed. With isolation, they may notice only now that a server
-     * cheats.
+     * Lets the workers confirm all tests that have passed. With isolation, the workers may notice only now that a
+     * server cheats.
      */
     private static void confirm(Collection<Tally> tallies, Workers workers) {
         for (Tally tally : tallies) {
@@ -347,7 +353,7 @@ public final class Grading {
     static final class Tally {
         private final PlannedTest planned;
         private final Map<Long, RunOutcome> outcomes = new TreeMap<>();
-        private long firstFailedSlice = Long.MAX_VALUE; // identified by its first run
+        private long firstFailedSlice = Long.MAX_VALUE; // the number of its first run; MAX_VALUE if none has failed
 
         Tally(PlannedTest planned) {
             this.planned = planned;

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
  * the other servers. A server that shares information outside of its messages behaves differently when it is repeated,
  * because the process gets the servers of many tests in random order.
  *
- * <p>If a test has few incarnations, the random order can match the one in the test. They are therefore repeated in a
- * second process, in reverse order: of any two, each is then repeated once before the other.
+ * <p>If a test has few incarnations, the random order can match the one in the test. Its incarnations are therefore
+ * repeated again in a second process, in reverse order, so that every pair of them runs in both orders.
  */
 final class IncarnationVerifier implements AutoCloseable {
     /**
@@ -43,9 +43,9 @@ final class IncarnationVerifier implements AutoCloseable {
     private static final int DIGEST_BYTES = 32;
 
     private static final String NOT_REPEATABLE =
-            "a server behaved differently when it was repeated alone, with the same messages, storage and random numbers:"
-                    + " look for state outside of the node, such as a static field, and for decisions that depend on the"
-                    + " iteration order of a hash set or map";
+            "a server behaved differently when it was repeated alone, with the same messages, storage and random"
+                    + " numbers: look for state outside of the node, such as a static field, and for decisions that"
+                    + " depend on the iteration order of a hash set or map";
 
     private record Task(TestMethod test, IncarnationRecord incarnation) {}
 

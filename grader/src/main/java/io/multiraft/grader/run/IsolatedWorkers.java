@@ -17,9 +17,9 @@ import java.util.Optional;
 
 /**
  * Judges tests in this process, which contains no class of the submission. A child process runs each test and records
- * what the submission does. This process repeats the test with the record in place of the submission. Finally, other
- * processes repeat each server alone, to make sure that its behaviour depends on nothing but its own messages, storage
- * and random numbers; see ADR 18.
+ * what the submission does. This process repeats the test and replays that record instead of running the submission.
+ * Finally, other processes repeat each server alone, to make sure that its behaviour depends on nothing but its own
+ * messages, storage and random numbers; see ADR 18.
  */
 final class IsolatedWorkers implements Workers {
     private static final int MAX_BLOCK_BYTES = 64 << 20;
@@ -29,8 +29,8 @@ final class IsolatedWorkers implements Workers {
     private static final long MAX_RECORD_BYTES = 8L << 30;
 
     /**
-     * Requests of the same kind can share a process. Hidden tests have their own, because code could otherwise remember
-     * them and describe them in the failure of another test.
+     * Requests of the same kind can share a process. Hidden tests get separate processes, because a submission could
+     * otherwise remember a hidden test and leak it in the failure message of a public test.
      */
     record ProcessKind(CompiledLayers classes, boolean runsHiddenTests) {
         static ProcessKind of(RunRequest request) {
@@ -91,7 +91,7 @@ final class IsolatedWorkers implements Workers {
     private static RunOutcome judge(ReplayedSubmission submission, RunRequest request) {
         try {
             return new TestRunner(submission.implementations()).execute(request);
-        } catch (OutOfMemoryError e) { // JUnit rethrows this error, even if it only comes from the record
+        } catch (OutOfMemoryError e) { // JUnit rethrows this error, even if it is only replayed from the record
             return new RunOutcome.FailedOutsideRun(Property.CRASH, "the node's code used up all memory");
         }
     }
@@ -184,7 +184,8 @@ final class IsolatedWorkers implements Workers {
         }
 
         /**
-         * Returns the outcome of the test. The process with the submission can only turn a success into a failure.
+         * Returns the outcome of the test. The outcome that the submission's process claims can turn a success into a
+         * failure, but never a failure into a success.
          *
          * @param judged the outcome according to this process
          * @param problem why the record does not fit the test; empty if it does

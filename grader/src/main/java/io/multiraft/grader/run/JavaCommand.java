@@ -18,8 +18,8 @@ public final class JavaCommand {
     private JavaCommand() {}
 
     /**
-     * The command line that runs {@code mainClass} with the Java, the class path and the archive of classes of this
-     * process. Arguments can be added to the list.
+     * The command line that runs {@code mainClass} with the same Java installation, class path and class data sharing
+     * archive as this process. Arguments can be added to the list.
      *
      * @param options options of the JVM; later ones override earlier ones
      */
@@ -34,7 +34,7 @@ public final class JavaCommand {
         return command;
     }
 
-    /** The archive of classes with which the launcher has started this process, if there is one. */
+    /** The class data sharing archive with which the launcher has started this process, if there is one. */
     static Optional<Path> archive() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith(ARCHIVE_OPTION))

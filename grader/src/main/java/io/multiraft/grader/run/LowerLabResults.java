@@ -21,8 +21,8 @@ import java.util.function.BiFunction;
 
 /**
  * Decides whether a layer of a lower lab is correct enough to build on, by grading its lab with few runs. The results
- * are stored in the folder of the compiled classes, so a layer is graded again only with other sources, other seeds or
- * another choice of isolation.
+ * are stored in the folder of the compiled classes, so a layer is graded again only if its sources, the seeds or the
+ * use of isolation change.
  */
 final class LowerLabResults {
     /** Used instead of the name of a step if a problem concerns all steps of the lab. */
@@ -40,8 +40,8 @@ final class LowerLabResults {
             @JsonProperty("broken") Set<String> failedSteps) {
 
         /**
-         * The first step that does not pass, and why; empty if there is none. Only {@code requiredSteps} count, unless
-         * they are null.
+         * The first step that does not pass, and why; empty if there is none. Only the steps in {@code requiredSteps}
+         * count; null means all steps.
          */
         Optional<String> firstProblem(Set<String> requiredSteps) {
             return problems.entrySet().stream()
@@ -68,7 +68,8 @@ final class LowerLabResults {
     /**
      * Creates an object that has not graded any lab yet.
      *
-     * @param quickGrading a function that grades a lab with few runs, these seeds and this choice of isolation
+     * @param quickGrading a function that grades a lab with few runs, in the way that {@code seeds} and {@code
+     *     isIsolated} specify
      */
     LowerLabResults(
             LayerCompiler compiler,

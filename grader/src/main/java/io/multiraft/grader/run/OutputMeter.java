@@ -15,7 +15,7 @@ final class OutputMeter extends OutputStream {
     private static final class Count {
         long bytes;
 
-        /** Where the code was when it had printed more than a single run may; null before. */
+        /** The location in the code at which the output first exceeded the limit for one run; null until then. */
         String location;
     }
 

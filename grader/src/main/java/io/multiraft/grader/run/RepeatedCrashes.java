@@ -18,7 +18,7 @@ final class RepeatedCrashes {
 
     private final Map<String, Map<String, List<RunOutcome.FailedOutsideRun>>> crashesByStep = new HashMap<>();
 
-    /** Adds {@code outcome}, the outcome of a test of {@code step}, if it is such a crash. */
+    /** Adds {@code outcome}, the outcome of a test of {@code step}, if the test crashed or blocked its process. */
     synchronized void add(String step, RunOutcome outcome) {
         if (outcome instanceof RunOutcome.FailedOutsideRun crash
                 && crash.totals().runs() == 0

@@ -35,8 +35,8 @@ public interface RunSeeds {
     }
 
     /**
-     * Derives all seeds from a number. Only a number with more than 48 bits can be a secret, such as the one that {@code
-     * ./lab class grade --seed-file} uses; then the seed of a run does not reveal it.
+     * Derives all seeds from a number. A number with more than 48 bits counts as a secret, and the seed of a run does
+     * not reveal it. {@code ./lab class grade --seed-file} uses such a number.
      */
     static RunSeeds from(long base) {
         RunSeeds secret = from(ByteBuffer.allocate(Long.BYTES).putLong(base).array());
@@ -59,8 +59,8 @@ public interface RunSeeds {
     }
 
     /**
-     * Derives all seeds from a secret with HMAC-SHA-256. A seed tells nothing about the others. It has 49 bits, so that
-     * it is short enough to type; the first one marks it as {@linkplain SimRandom#FIRST_SECRET_SEED secret}.
+     * Derives all seeds from a secret with HMAC-SHA-256. A seed tells nothing about the others. Each seed has 49 bits,
+     * so that it is short enough to type. Its highest bit marks it as {@linkplain SimRandom#FIRST_SECRET_SEED secret}.
      */
     static RunSeeds from(byte[] secret) {
         SecretKeySpec key = new SecretKeySpec(secret, "HmacSHA256");

@@ -52,8 +52,8 @@ public final class Sandbox {
             "ulimit -c 0; ulimit -f 50000; ulimit -n 512; ulimit -t 60; exec \"$@\"";
 
     /**
-     * Starts all processes. Bubblewrap ends a process together with the thread that has started it, so this thread must
-     * live as long as the grader.
+     * Starts all processes. Bubblewrap kills a process when the thread that started it ends, so this thread must live
+     * as long as the grader.
      */
     private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "starter of processes");
@@ -227,9 +227,10 @@ public final class Sandbox {
     }
 
     /**
-     * Returns the result of {@code grading}, which uses this sandbox. The limit applies to the elapsed time, because code
-     * can delay a grading without using the processor. If it is reached, all processes are ended, no new ones can be
-     * started, and the result is empty. There is no partial result: it would depend on the load of the machine.
+     * Returns the result of {@code grading}, which uses this sandbox. The limit applies to wall-clock time, because
+     * code can delay a grading without using the processor. If the limit is reached, all processes are ended, no new
+     * ones can be started, and the result is empty. There is no partial result: it would depend on the load of the
+     * machine.
      */
     public <T> Optional<T> callWithin(Duration limit, Supplier<T> grading) {
         FutureTask<T> result = new FutureTask<>(grading::get);
@@ -252,12 +253,15 @@ public final class Sandbox {
         started.forEach(Sandbox::end);
     }
 
-    /** Whether the processes were ended because of the time limit, so that their failures say nothing about the code. */
+    /**
+     * Whether the processes were ended because of the time limit, in which case their failures say nothing about the
+     * code.
+     */
     synchronized boolean isStopped() {
         return isStopped;
     }
 
-    /** Ends {@code process} and those that it has started. */
+    /** Ends {@code process} and its descendants. */
     static void end(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
@@ -271,7 +275,10 @@ public final class Sandbox {
                 .toList();
     }
 
-    /** The folder next to the launcher's jar with the libraries that its manifest names instead of the class path. */
+    /**
+     * The {@code lib} folders next to the jars of the class path. The grader's jar lists its libraries in its manifest,
+     * so they do not appear in {@code classPath}.
+     */
     private static Stream<Path> libraries(List<Path> classPath) {
         return classPath.stream()
                 .filter(Files::isRegularFile)
@@ -279,7 +286,10 @@ public final class Sandbox {
                 .filter(Files::isDirectory);
     }
 
-    /** The folder with the configuration of Java if it is elsewhere: some distributions only link to it. */
+    /**
+     * Java's configuration folder, if it is outside of the installation {@code java}. In some distributions, the
+     * installation contains only links to the configuration.
+     */
     private static Stream<Path> configurationOf(Path java) throws IOException {
         Path security = java.resolve("conf/security/java.security");
         return Files.exists(security)

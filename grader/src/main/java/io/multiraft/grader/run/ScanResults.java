@@ -38,7 +38,8 @@ final class ScanResults {
     }
 
     /**
-     * Calls in {@code classes} that may have ended the process, in the form {@code ": …"}; empty if there are none.
+     * Lists the calls in {@code classes} that may have ended the process, as a suffix {@code ": …"} for a message;
+     * empty if there are none.
      */
     String possibleExits(CompiledLayers classes) {
         List<String> exits =

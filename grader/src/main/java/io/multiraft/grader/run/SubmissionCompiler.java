@@ -73,7 +73,10 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
         requireSmall(target);
     }
 
-    /** Each class has its own copy of the constants that it uses, so that small sources can fill the cache. */
+    /**
+     * Limits the total size of the compiled classes. Even small sources could otherwise fill the cache, because each
+     * class has its own copy of the constants that it uses.
+     */
     private static void requireSmall(Path classes) {
         long bytes = FileAccess.filesIn(classes).stream()
                 .mapToLong(file -> file.toFile().length())

@@ -19,9 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The child process that runs code under test for {@link IsolatedWorkers}. The grader does not trust anything that it
- * sends. It has one of two roles: it records whole tests, or repeats single incarnations of servers without knowing the
- * test.
+ * The child process that runs code under test for {@link IsolatedWorkers}. The grader does not trust anything that this
+ * process sends. The process has one of two roles: it records whole tests, or repeats single incarnations of servers
+ * without knowing the test.
  */
 final class SubmissionWorker {
     static final String RECORD = "record";

@@ -55,7 +55,7 @@ public final class TestCatalogue {
                 .toList();
     }
 
-    /** Whether students of the repository {@code home} only do labs before {@code lab}. */
+    /** Whether the repository {@code home} leaves out {@code lab}, because its students do only earlier labs. */
     private static boolean isOmitted(Path home, String lab) {
         return Files.isDirectory(home.resolve(Layer.RAFT.module()))
                 && !Files.isDirectory(home.resolve(Layer.firstOf(lab).module()));

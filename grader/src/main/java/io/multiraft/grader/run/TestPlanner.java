@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * Decides which implementation of each layer a test runs on. Layers of the test's own lab come from the requested
- * implementation. So do layers of lower labs if they pass the steps that the test depends on; otherwise the reference
- * replaces them, so that students can work on a later lab although an earlier one still has bugs.
+ * implementation. Layers of lower labs also come from it, if they pass the steps that the test depends on. Otherwise
+ * the reference replaces them, so that students can work on a later lab although an earlier one still has bugs.
  */
 final class TestPlanner {
     private static final String REFERENCE = "reference";
@@ -100,7 +100,7 @@ final class TestPlanner {
         LowerLabResults.LabResult result = lowerLabs.resultOf(Layer.RAFT, raft);
         return result.hasNoFailedSteps()
                 ? Optional.empty()
-                : result.firstProblem(null)
+                : result.firstProblem(/* requiredSteps= */ null)
                         .map(problem -> READ_INDEX_STEP + " needs your own Raft to pass lab 1 first, but " + problem);
     }
 }

@@ -91,8 +91,8 @@ final class TestRunner {
     }
 
     /**
-     * Returns the outcome of the smallest schedule found with which the test violates the same property as with the
-     * given one, or the outcome of the given schedule if it does not fail any more.
+     * Searches for the smallest schedule that causes a violation of the same property as the request's schedule, and
+     * returns its outcome. If the request's schedule does not fail any more, returns the outcome of that schedule.
      */
     private RunOutcome shrink(RunRequest.Shrinking request) {
         RunOutcome first = runUnderSchedule(request, request.schedule());
@@ -223,7 +223,7 @@ final class TestRunner {
             return new RunOutcome.FailedInRun(
                     totals,
                     violation.property(),
-                    violation.consequence().stream().toList(),
+                    violation.alsoViolated().stream().toList(),
                     thrown.getMessage(),
                     lastRun(session));
         } else if (thrown instanceof TooManyEvents) {
@@ -271,7 +271,7 @@ final class TestRunner {
      */
     private static Optional<ImplementationException> implementationError(Throwable thrown) {
         return Stream.iterate(thrown, each -> each != null, Throwable::getCause)
-                .limit(MAX_CAUSES) // an exception of the code under test can have causes without end
+                .limit(MAX_CAUSES) // an exception of the code under test can have an endless chain of causes
                 .filter(ImplementationException.class::isInstance)
                 .map(ImplementationException.class::cast)
                 .findFirst();

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * CPU time caused by one thread: its own, and that of the garbage collector in the same period. The JVM reports only
- * the elapsed time of a collection, so the CPU time of all other threads serves as an upper bound.
+ * the elapsed time of collections, which grows with the load of the machine. So the collector's time is capped at the
+ * CPU time of all other threads.
  */
 final class ThreadCpuTime {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -32,7 +33,7 @@ final class ThreadCpuTime {
         collectorNanos = 0;
     }
 
-    /** Adds the time since the last call. The shorter the intervals between calls, the tighter the upper bound. */
+    /** Adds the time since the last call. The shorter the intervals between calls, the tighter the cap. */
     void measure() {
         long threadNow = THREADS.getThreadCpuTime(thread.getId());
         long processNow = PROCESS.getProcessCpuTime();

@@ -32,7 +32,10 @@ record Timeouts(long eventMillis, long blockedMillis, long requestMillis) {
         return new Timeouts(millis[0], millis[1], millis[2]);
     }
 
-    /** The limits if a whole incarnation of a server counts as one event, which may take as long as a request. */
+    /**
+     * The limits for a worker that counts a whole incarnation of a server as one event. Such an event may take
+     * {@code requestMillis}, and the total time is not limited.
+     */
     Timeouts forIncarnations() {
         return new Timeouts(requestMillis, blockedMillis, NO_LIMIT_MILLIS);
     }

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 final class Watchdog implements AutoCloseable {
     private static final long SAMPLE_INTERVAL_MILLIS = 200;
-    private static final long MAX_IDLE_NANOS_PER_SAMPLE = 200_000;
+    private static final long MAX_CPU_NANOS_WHILE_BLOCKED = 200_000;
 
     private final Thread watched;
     private final LongSupplier progress;
@@ -70,7 +70,7 @@ final class Watchdog implements AutoCloseable {
         long before = requestCpuTime.threadNanos();
         requestCpuTime.measure();
         eventCpuTime.measure();
-        boolean isBlocked = requestCpuTime.threadNanos() - before < MAX_IDLE_NANOS_PER_SAMPLE
+        boolean isBlocked = requestCpuTime.threadNanos() - before < MAX_CPU_NANOS_WHILE_BLOCKED
                 && watched.getState() != Thread.State.RUNNABLE;
         blockedMillis = isBlocked ? blockedMillis + SAMPLE_INTERVAL_MILLIS : 0;
         checkTimeouts(frames);

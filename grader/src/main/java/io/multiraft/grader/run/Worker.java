@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * unless a trace is written.
  */
 public final class Worker {
-    /** More than a grading uses at the same time. */
+    /** Higher than the number of implementations that a grading uses at the same time. */
     private static final int MAX_LOADED_IMPLEMENTATIONS = 16;
 
     /** The implementations that were used most recently; they are shared by all requests for the same classes. */
@@ -60,9 +60,7 @@ public final class Worker {
         this.nonce = nonce;
     }
 
-    /**
-     * A request, and a number that its reply repeats. Both are sent in one line: the number, then the request as JSON.
-     */
+    /** A request with an id, which the reply also carries. Sent as one line: the id, then the request as JSON. */
     record NumberedRequest(long id, RunRequest request) {
         static NumberedRequest parse(String line) {
             int blank = line.indexOf(' ');
@@ -118,7 +116,10 @@ public final class Worker {
         replyOrHalt(request, () -> executeWatched(request));
     }
 
-    /** Ends the process if it cannot reply; the parent process then repeats the request in a process of its own. */
+    /**
+     * Replies with the outcome, or ends this process if that fails. The parent then repeats the request in a separate
+     * process.
+     */
     private void replyOrHalt(NumberedRequest request, Supplier<RunOutcome> outcome) {
         try {
             reply(request, outcome.get());

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * Executes {@link RunRequest}s in a child process, several at a time, so that they share its JIT-compiled code. If the
- * process ends unexpectedly, each pending request is repeated in a process of its own, so that only the test that ended
- * it fails.
+ * process ends unexpectedly, each pending request is repeated in a process of its own, so that only the test that
+ * caused the exit fails.
  */
 public final class WorkerPool implements Workers {
     /** After this many crashes, each request gets a process of its own. */
@@ -80,7 +80,7 @@ public final class WorkerPool implements Workers {
         WorkerProcess process = sharedProcess();
         Optional<RunOutcome> outcome = process.execute(request);
         if (outcome.isPresent() && !process.isAlive()) {
-            crashes.incrementAndGet(); // the process has replied and then ended, for example because it was blocked
+            crashes.incrementAndGet(); // the process replied and then ended, for example after a handler blocked
         }
         return outcome.orElseGet(() -> executeInOwnProcess(request));
     }

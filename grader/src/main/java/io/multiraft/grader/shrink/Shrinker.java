@@ -41,8 +41,11 @@ public final class Shrinker {
         public static final Limits DEFAULT = new Limits(700, 1_200_000);
     }
 
-    /** Number of additional seeds with which a candidate is tried if it has fewer faults or another network. */
+    /** A candidate with fewer faults or another network is tried with this many additional seeds. */
     private static final int ADDITIONAL_SEEDS = 7;
+
+    /** The same for a candidate with a faster disk or fewer nodes. */
+    private static final int FEW_ADDITIONAL_SEEDS = 2;
 
     private static final long SECOND = 1_000_000;
 
@@ -74,8 +77,8 @@ public final class Shrinker {
     // ---- candidates -----------------------------------------------------------------------------------------------
 
     /**
-     * Makes {@code candidate} the smallest schedule if it causes the same failure, with its own seed or one of {@code
-     * additionalSeeds} others. Returns whether it does.
+     * Makes {@code candidate} the smallest schedule if it causes the same failure, with its own seed or one of
+     * {@code additionalSeeds} others. Returns whether the failure occurred.
      */
     private boolean tryCandidate(Schedule candidate, int additionalSeeds) {
         for (int i = 0; i <= additionalSeeds; i++) {
@@ -101,7 +104,7 @@ public final class Shrinker {
                 .filter(fault -> fault.atMicros() <= failedAtMicros)
                 .toList();
         if (earlierFaults.size() < smallest.faults().size()) {
-            tryCandidate(smallest.withFaults(earlierFaults), 0);
+            tryCandidate(smallest.withFaults(earlierFaults), /* additionalSeeds= */ 0);
         }
     }
 
@@ -111,14 +114,14 @@ public final class Shrinker {
         }
         int granularity = 2;
         while (smallest.faults().size() > 1) {
-            int before = smallest.faults().size();
-            if (dropOneSubset(Math.min(granularity, before))) {
+            int faultCount = smallest.faults().size();
+            if (dropOneSubset(Math.min(granularity, faultCount))) {
                 dropLateFaults();
                 granularity = Math.max(2, granularity - 1);
-            } else if (granularity >= before) {
+            } else if (granularity >= faultCount) {
                 return;
             } else {
-                granularity = Math.min(before, granularity * 2);
+                granularity = Math.min(faultCount, granularity * 2);
             }
         }
     }
@@ -144,10 +147,11 @@ public final class Shrinker {
             tryCandidate(withEnvironment(smallest.nodes(), NetworkModel.RELIABLE, smallest.disk()), ADDITIONAL_SEEDS);
         }
         if (!smallest.disk().equals(DiskModel.FAST)) {
-            tryCandidate(withEnvironment(smallest.nodes(), smallest.network(), DiskModel.FAST), 2);
+            tryCandidate(withEnvironment(smallest.nodes(), smallest.network(), DiskModel.FAST), FEW_ADDITIONAL_SEEDS);
         }
         for (int nodes = 1; nodes < smallest.nodes(); nodes++) {
-            if (nodes != 2 && tryCandidate(withEnvironment(nodes, smallest.network(), smallest.disk()), 2)) {
+            Schedule candidate = withEnvironment(nodes, smallest.network(), smallest.disk());
+            if (nodes != 2 && tryCandidate(candidate, FEW_ADDITIONAL_SEEDS)) {
                 break;
             }
         }
@@ -173,7 +177,7 @@ public final class Shrinker {
                 List<Fault> faults = new ArrayList<>(smallest.faults());
                 faults.set(i, faults.get(i).simplerVariants().get(alternative));
                 if (!faults.equals(smallest.faults())) {
-                    tryCandidate(smallest.withFaults(faults), 1);
+                    tryCandidate(smallest.withFaults(faults), /* additionalSeeds= */ 1);
                 }
             }
         }
@@ -193,7 +197,7 @@ public final class Shrinker {
                             smallest.disk(),
                             smallest.faults(),
                             smallest.workload()),
-                    0);
+                    /* additionalSeeds= */ 0);
         }
     }
 }

@@ -127,8 +127,8 @@ public sealed interface Effect {
     /**
      * The nodes lose power, and restart at the end.
      *
-     * @param survivingWritesPermille how many of 1,000 unsynced relaxed writes survive, the oldest ones first; with
-     *     1000, a sync that is in progress takes effect, too, although the messages that waited for it are lost
+     * @param survivingWritesPermille the share of the unsynced relaxed writes that survive, oldest first. With 1000, a
+     *     sync in progress also takes effect, but the messages that waited for the sync are lost
      */
     record Crash(
             List<String> nodes,

@@ -47,8 +47,8 @@ public final class FaultInjector {
     }
 
     /**
-     * Number of faults that have begun so far, without those that found no nodes to affect. The waiting of an
-     * {@link Effect.When} does not count, only the fault that it begins.
+     * Number of faults that have begun so far, excluding faults that affected no node. An {@link Effect.When} itself
+     * does not count, but the fault that it triggers does.
      */
     public int injectedFaultCount() {
         return injectedFaultCount;
@@ -106,7 +106,7 @@ public final class FaultInjector {
         });
     }
 
-    /** Lets the fault of {@code when} wait for its event. Returns the action that ends the waiting. */
+    /** Registers {@code when}, so that its event triggers its fault. Returns the action that unregisters it. */
     Runnable addTrigger(Effect.When when) {
         PendingTrigger trigger = new PendingTrigger(when);
         pendingTriggers.add(trigger);

@@ -164,7 +164,10 @@ public final class Message {
         return senderIncarnation;
     }
 
-    /** Number of the call that this message belongs to, as in {@link NodeEffect.Call}; 0 if a test has made it. */
+    /**
+     * Number of the call that this message belongs to, as in {@link NodeEffect.Call}; 0 if the caller is a scripted
+     * peer.
+     */
     public long callId() {
         return callId;
     }

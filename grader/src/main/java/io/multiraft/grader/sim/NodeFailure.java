@@ -4,7 +4,7 @@ package io.multiraft.grader.sim;
 import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 
-/** Thrown when the code of a node throws an exception or error. Has the stack trace of what was thrown. */
+/** Thrown when the code of a node throws an exception or error. It has the stack trace of the original. */
 public final class NodeFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -24,6 +24,9 @@ public interface Observer {
     /** A node has applied an entry or made a report, and this effect is released; see {@link Simulation}. */
     default void onEffect(SimNode node, NodeEffect effect) {}
 
-    /** All effects of the events that a node has handled are released. {@link SimNode#durableImage()} is up to date. */
+    /**
+     * A node has handled a batch of events, and all their effects have been released. {@link SimNode#durableImage()} is
+     * up to date.
+     */
     default void afterDurabilityBarrier(SimNode node) {}
 }

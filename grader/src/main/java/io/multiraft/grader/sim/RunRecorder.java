@@ -29,8 +29,8 @@ public interface RunRecorder {
     default void onHandled(SimNode node, List<NodeEffect> effects) {}
 
     /**
-     * A node, or a peer that is scripted by a test, sends a message. Observers have not seen it yet; they are not told
-     * about the sending of messages by scripted peers.
+     * A node or a scripted peer sends a message. This is called before {@link Observer#onSend}, which is not called at
+     * all if the sender is a scripted peer.
      */
     default void onSend(Message message) {}
 

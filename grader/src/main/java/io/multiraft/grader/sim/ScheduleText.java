@@ -11,9 +11,7 @@ import java.util.stream.Collectors;
 public final class ScheduleText {
     private ScheduleText() {}
 
-    /**
-     * Returns a line for the servers and their network, and a line for each fault, in the order in which they begin.
-     */
+    /** Returns a line for the servers and their network, then a line for each fault, ordered by start time. */
     public static List<String> of(Schedule schedule) {
         List<String> lines = new ArrayList<>();
         lines.add(schedule.nodes()

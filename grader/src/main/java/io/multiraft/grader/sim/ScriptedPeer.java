@@ -68,8 +68,8 @@ public final class ScriptedPeer {
     }
 
     /**
-     * Takes the oldest request of {@code rpc} that matches. Discards all older requests of this RPC, or all of them if
-     * none matches.
+     * Takes the oldest request of {@code rpc} that matches. Older requests of this RPC are discarded. If none matches,
+     * all requests of this RPC are discarded.
      */
     public <Q> Optional<Incoming<Q>> take(MethodDescriptor<Q, ?> rpc, Predicate<Q> matches) {
         for (Message message : pendingRequests()) {

@@ -47,7 +47,7 @@ abstract sealed class SimEvent implements Comparable<SimEvent> {
         }
     }
 
-    /** Relaxed writes reach the disk, unless a sync has included them before. */
+    /** Relaxed writes reach the disk, unless a sync has already made them durable. */
     static final class Flush extends SimEvent {
         final SimNode node;
         final int incarnation;

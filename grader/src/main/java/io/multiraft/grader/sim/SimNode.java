@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /** A simulated node, with its disk, clock and mailbox. */
 public final class SimNode {
-    /** Longer than any run, but short enough not to overflow when it is converted. */
+    /** Longer than any run, but short enough not to overflow in {@link #virtualDelay}. */
     private static final long MAX_DELAY_MICROS = 1L << 50;
 
     /** An event for the node to handle; {@code message} is the request or reply that it came from, if any, or null. */
@@ -35,8 +35,8 @@ public final class SimNode {
     }
 
     /**
-     * A timer. If it is reset to a later time, its entry stays in the queue of the simulation. A new one for the later
-     * time is only added when this entry comes up. This keeps the queue short: election timers are reset all the time,
+     * A timer. If it is reset to a later time, its old event stays in the simulator's queue. An event for the later
+     * time is only added when the old event is due. This keeps the queue short: election timers are reset all the time,
      * and hardly ever fire.
      */
     static final class TimerState {
@@ -45,7 +45,7 @@ public final class SimNode {
         /** Virtual time at which the timer fires; {@link #NEVER} if it is not set. */
         long due = NEVER;
 
-        /** Virtual time of its entry in the queue; {@link #NEVER} if there is none. */
+        /** Virtual time of the event that is queued for this timer; {@link #NEVER} if there is none. */
         long queuedAt = NEVER;
     }
 
@@ -65,10 +65,12 @@ public final class SimNode {
     /** Content of the disk. */
     private Image durableImage = Image.EMPTY;
 
-    /** Content of the storage after each batch of events with relaxed writes that are not on the disk yet. */
+    /**
+     * Relaxed writes that are not on disk yet: the content of the storage after each batch of events that made some.
+     */
     private final List<Image> relaxedImages = new ArrayList<>();
 
-    /** Content of the disk when the sync in progress has completed; null if there is none. */
+    /** What the disk will contain when the current sync completes; null if no sync is in progress. */
     private Image syncingImage;
 
     private List<NodeEffect> effectsAwaitingSync = List.of();
@@ -82,7 +84,7 @@ public final class SimNode {
     private final Map<String, TimerState> timers = new HashMap<>();
     private long lastPendingId;
 
-    /** The last message since the start, except replies to scripted peers; null if there is none. */
+    /** The last message sent in this incarnation, not counting replies to scripted peers; null if there is none. */
     private Message lastSent;
 
     /** The last reply to a scripted peer after {@link #lastSent}; null if there is none. */
@@ -204,7 +206,7 @@ public final class SimNode {
         storage = null;
     }
 
-    /** Effects that observers have not seen yet although the writes that belong to them would survive this crash. */
+    /** The effects that wait for the sync in progress, if that sync would survive this crash; otherwise none. */
     List<NodeEffect> durableButUnobserved(int survivingWritesPermille) {
         return isSyncInProgressKept(survivingWritesPermille) ? effectsAwaitingSync : List.of();
     }

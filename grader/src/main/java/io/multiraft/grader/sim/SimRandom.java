@@ -15,8 +15,9 @@ import java.util.random.RandomGenerator;
  */
 public final class SimRandom implements RandomGenerator {
     /**
-     * Seeds from here to twice this number come from a secret. Then nobody can compute the seed, and with it all faults,
-     * from the random numbers of a stream. SplitMix64 alone can be calculated backwards.
+     * Seeds from this number up to twice this number are secret. SplitMix64 is invertible, so code under test could
+     * compute the seed, and thus all faults, from its random numbers. To prevent this, {@link #of} hashes the initial
+     * state with SHA-256 if the seed is secret.
      */
     public static final long FIRST_SECRET_SEED = 1L << 48;
 

@@ -29,14 +29,14 @@ import java.util.stream.Collectors;
  * <p>A node handles all events in its mailbox, one after the other. If it wrote durably, its disk syncs next, and new
  * events wait in the mailbox. After that, the node's effects are <i>released</i>: its messages are sent, and observers
  * see what it has applied and reported. Only calls with the option {@code beforeFsync} do not wait for the sync. A
- * crash discards the messages that are still waiting for it.
+ * crash discards the messages that are still waiting for the sync.
  */
 public final class Simulation {
 
     /** Relaxed writes reach the disk after this time, even without a sync. */
     private static final long RELAXED_FLUSH_MICROS = 10_000;
 
-    /** A run may have this many events, plus {@link #EVENT_BUDGET_PER_SECOND} for each virtual second that began. */
+    /** A run may have this many events, plus {@link #EVENT_BUDGET_PER_SECOND} per virtual second, rounded up. */
     private static final long EVENT_BUDGET_BASE = 200_000;
 
     private static final long EVENT_BUDGET_PER_SECOND = 50_000;
@@ -49,14 +49,14 @@ public final class Simulation {
     private final List<Observer> observers = new ArrayList<>();
 
     /**
-     * Faults that will begin when observers have seen everything that a node has applied and reported. Null unless
-     * observers are being shown this.
+     * Faults that were triggered while a node's effects are being shown to observers. They begin when the observers
+     * have seen everything that the node has applied and reported. Null at all other times.
      */
     private Deque<Runnable> deferredFaults;
 
     private final PriorityQueue<SimEvent> queue = new PriorityQueue<>();
 
-    /** Duration of each sync on the disks for which a test or a fault has set it. On other disks it is random. */
+    /** Sync times that a test or a fault has set, by node. The sync times of other nodes are random. */
     private final Map<Address, Long> fixedSyncMicros = new LinkedHashMap<>();
 
     private final TraceHash hash = new TraceHash();
@@ -235,7 +235,7 @@ public final class Simulation {
         }
         SimNode.TimerState state = timer.node.timer(timer.name);
         if (state.queuedAt != now) {
-            return; // another queue entry has replaced this one
+            return; // the timer was set to an earlier time, so this event is stale
         }
         state.queuedAt = SimNode.TimerState.NEVER;
         if (state.due == now) {
@@ -462,8 +462,8 @@ public final class Simulation {
     }
 
     /**
-     * Begins a fault now or, if the effects of a node are being released, when observers have seen everything that this
-     * node has applied and reported.
+     * Begins a fault now, unless the effects of a node are being released. In that case, defers the fault until
+     * observers have seen everything that this node has applied and reported.
      */
     void beginOrDefer(Runnable fault) {
         if (deferredFaults == null) {
@@ -511,7 +511,7 @@ public final class Simulation {
                             call.callId(),
                             now,
                             call.beforeFsync(),
-                            node.localTime(now) + call.deadlineMicros()));
+                            node.localTime(now) + call.timeoutMicros()));
         }
     }
 
@@ -586,7 +586,8 @@ public final class Simulation {
 
     /**
      * Crashes a node; {@link Effect.Crash} says which writes survive. If a sync in progress takes effect, the restarted
-     * node can continue after the entries that it has applied. So observers see these entries before the crash.
+     * node need not apply the entries of that sync again. Therefore observers are shown these applied entries before
+     * the crash.
      */
     public void powerOff(SimNode node, int survivingWritesPermille) {
         if (!node.isUp()) {
@@ -666,7 +667,7 @@ public final class Simulation {
         return network.isCut(from, to);
     }
 
-    /** Heals all faults of the network, and none of the nodes. */
+    /** Heals all network faults. Faults of nodes remain. */
     public void healNetwork() {
         record("-", "heals", "the network");
         network.becomeReliable();
@@ -729,7 +730,7 @@ public final class Simulation {
         record(runningNode == null ? "-" : runningNode.address().text(), "prints", line);
     }
 
-    /** The text of a trace event. The text of a record begins with the name of its class, which is left out. */
+    /** The text of a trace event. If the event is a Java record, the class name and brackets are removed. */
     private static String text(TraceEvent event) {
         String text = event.toString();
         String prefix = event.getClass().getSimpleName() + "[";

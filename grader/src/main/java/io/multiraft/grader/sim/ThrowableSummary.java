@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Type, message and stack trace of an exception or error that code under test has thrown. Its class may be code under
- * test as well, and its methods may throw. Therefore they are called only here, and the object itself is not kept.
+ * Type, message and stack trace of an exception or error that code under test has thrown. The exception's class may
+ * itself be code under test, so its methods may throw. Therefore these methods are called only here, and the exception
+ * is not kept.
  *
  * @param text type and message
  * @param frames stack trace; may be empty
@@ -18,7 +19,7 @@ public record ThrowableSummary(String text, List<StackTraceElement> frames, List
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int MAX_CAUSES = 4;
 
-    /** Message with which the JVM repeats why a class could not be initialised, from the second use of the class on. */
+    /** If a class could not be initialised, the JVM repeats the original error in this format at each later use. */
     private static final Pattern REPEATED_INITIALISER_ERROR =
             Pattern.compile("Exception (.*) \\[in thread \".*\"]", Pattern.DOTALL);
 

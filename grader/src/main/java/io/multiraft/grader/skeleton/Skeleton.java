@@ -37,7 +37,7 @@ public record Skeleton(String module, Map<String, String> files) {
     }
 
     /**
-     * The reference solution of {@code lab} without the code of any step.
+     * The reference solution of {@code lab} with the code of all steps removed.
      *
      * @param home root of the repository, which must contain the reference
      */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * A folder to which skeletons are written. It has the structure of this repository. In each module, a file contains the
- * hashes of all written files. They show which files were edited later and must not be overwritten.
+ * hashes of all written files. The hashes show which files were edited later and must not be overwritten.
  */
 public final class SkeletonFolder {
     private static final String HASHES = "skeleton.sha256";
@@ -58,7 +58,7 @@ public final class SkeletonFolder {
         FileAccess.write(hashFile, hashes.toString());
     }
 
-    /** Deletes files of an older skeleton that the new one does not contain, unless they have been edited. */
+    /** Deletes the files that belong only to an older skeleton, unless they have been edited. */
     private static void deleteObsoleteFiles(Path module, Skeleton skeleton, Map<String, String> writtenHashes) {
         writtenHashes.forEach((name, hash) -> {
             Path file = module.resolve(name);

@@ -36,8 +36,8 @@ final class StepRegions {
     }
 
     /**
-     * Returns the lines of {@code source} without the markers, and without the regions of the steps that
-     * {@code isOmitted} accepts.
+     * Returns the lines of {@code source} without the markers, and without the regions of the steps for which
+     * {@code isOmitted} is true.
      *
      * @throws IllegalArgumentException if a marker is invalid; the message names the file and line
      */

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The data of a bucket: its records and the sessions of its clients. Immutable. Keys and values
- * can be any bytes. They are strings here, with a character for each byte.
+ * The data of a bucket: its records and the sessions of its clients. Immutable. Keys and values can be any bytes; they
+ * are stored as strings with one character per byte.
  *
  * @param sessions by client id: the sequence number of the client's last command on this bucket
  */

@@ -13,12 +13,12 @@ import io.multiraft.storage.Keys;
 import java.util.function.Consumer;
 
 /**
- * The store under test as an application that keeps a part of its data in memory, too, like those of labs 3 and 4: the
- * number of writes. It reports when the copy in memory is outdated, because the service has not called
- * {@link #stateReplaced}.
+ * Wraps the store under test and adds a write counter to its state. The counter is also cached in memory, as the
+ * applications of labs 3 and 4 cache parts of their state. The wrapper reports a mistake if the cached counter is
+ * stale, which happens if the service has not called {@link #stateReplaced}.
  */
 final class CachingStore extends StoreWrapper {
-    /** Longer than the keys of clients. */
+    /** Longer than the clients' keys, so that it cannot collide with them. */
     private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number of writes");
 
     private final Consumer<String> onMistake;

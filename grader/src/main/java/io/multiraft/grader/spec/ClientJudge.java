@@ -65,15 +65,15 @@ final class ClientJudge implements Observer {
     private long lastActivity;
     private Optional<Long> clientId = Optional.empty();
 
-    /** By the name of a group: its server that has returned the last result. Missing if the client gave up instead. */
+    /** For each group name, the server that returned the last result. Absent if the client gave up that command. */
     private final Map<String, String> lastServers = new HashMap<>();
 
-    /** The server to which the client must send its command immediately, since {@link #expectedSince}. */
+    /** The server that a leader hint named at {@link #expectedSince}. The client must try it immediately. */
     private Optional<String> expectedServer = Optional.empty();
 
     private long expectedSince;
 
-    /** When the client has last received a hint. It need not follow several hints within one backoff. */
+    /** When the client last received a leader hint. The client need not follow several hints within one backoff. */
     private Optional<Long> lastHintMicros = Optional.empty();
 
     ClientJudge(Simulation simulation, ScriptedCluster cluster, KvClientOptions options) {
@@ -125,7 +125,7 @@ final class ClientJudge implements Observer {
                         Property.PROTOCOL, "c1 sends a command that it was not given: " + request.getCommand()));
         checkOrder(command);
         checkNumbers(command, request);
-        Attempt attempt = new Attempt(message, request.getSequence(), cluster.countConfigsSince(0));
+        Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
         Violation.unless(
                 cluster.servers().contains(message.to()),
                 Property.PROTOCOL,
@@ -140,6 +140,11 @@ final class ClientJudge implements Observer {
         checkConfigIsQueried(command);
         lastActivity = simulation.nowMicros();
         expectedServer = expectedServer.filter(server -> !server.equals(attempt.server()));
+    }
+
+    /** How many configurations the client has received since the start of the run. */
+    private long totalConfigCount() {
+        return cluster.countConfigsSince(0);
     }
 
     /** 2B 14: one command at a time, in order. */
@@ -214,7 +219,8 @@ final class ClientJudge implements Observer {
     }
 
     /**
-     * 2B 17 and 4A 14: after a NOT_LEADER without a useful hint, and in lab 4 after TIMEOUT, another server comes next.
+     * 2B 17 and 4A 14: the client must try another server after a NOT_LEADER without a useful leader hint, and in lab 4
+     * also after a TIMEOUT.
      */
     private void checkNextServer(ClientCommand command, Attempt attempt) {
         Optional<ErrorCode> uselessReply = command.lastAttempt()
@@ -246,7 +252,7 @@ final class ClientJudge implements Observer {
         Violation.unless(
                 gap >= backoff - MILLI
                         || isNamedAsLeader(command, attempt.server())
-                        || cluster.countConfigsSince(0) > previous.get().configCount(),
+                        || totalConfigCount() > previous.get().configCount(),
                 Property.RPC_BUDGET,
                 () -> "c1 sends " + command.name() + " to " + attempt.server() + " only " + gap / MILLI
                         + " ms after the previous attempt. The backoff is " + backoff / MILLI
@@ -255,14 +261,9 @@ final class ClientJudge implements Observer {
         for (int i = 0; i < attempts.size(); i++) {
             long time = attempt.sentMicros() - attempts.get(i).sentMicros();
             int count = attempts.size() + 1 - i;
-            int first = i;
+            long newConfigs = cluster.countConfigsSince(attempts.get(i).sentMicros());
             Violation.unless(
-                    count
-                            <= 3
-                                    + 2 * time / backoff
-                                    + 2
-                                            * cluster.countConfigsSince(
-                                                    attempts.get(first).sentMicros()),
+                    count <= 3 + 2 * time / backoff + 2 * newConfigs,
                     Property.RPC_BUDGET,
                     () -> "c1 has sent " + command.name() + " " + count + " times within " + time / MILLI
                             + " ms. With a backoff of " + backoff / MILLI
@@ -362,8 +363,8 @@ final class ClientJudge implements Observer {
     }
 
     /**
-     * Whether the client may have sent the latest attempt because of a hint. Then it must wait before it follows another
-     * one (2B 16).
+     * Whether the client may have sent the latest attempt because of a leader hint. If so, the client must wait before
+     * it follows another hint (2B 16).
      */
     private static boolean mayResultFromHint(ClientCommand command, Attempt latest) {
         List<Attempt> attempts = command.attempts();
@@ -380,7 +381,9 @@ final class ClientJudge implements Observer {
                 reply, attempt.server(), cluster.groupOf(attempt.server()).servers());
     }
 
-    /** After its timeout, an attempt is over, even if the next one has not begun. The client may ignore its reply. */
+    /**
+     * After its timeout, an attempt is over, even if the next one has not begun. The client may ignore a later reply.
+     */
     private boolean isAnsweredInTime(Attempt attempt) {
         return attempt.repliedMicros() - attempt.sentMicros() < attemptTimeout;
     }
@@ -497,7 +500,7 @@ final class ClientJudge implements Observer {
                         .filter(reply -> reply.getError() == ErrorCode.WRONG_GROUP)
                         .isPresent();
         if (waitsForConfig) {
-            lastActivity = now; // this time must not count when the config servers run again
+            lastActivity = now; // waiting for the config servers does not count as idle time
             return;
         }
         Violation.unless(

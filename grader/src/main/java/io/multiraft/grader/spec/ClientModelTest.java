@@ -36,8 +36,7 @@ import java.util.stream.IntStream;
 
 /**
  * A run of a model-based test: a random sequence of events between the client under test, {@code c1}, and scripted
- * servers. A server may reply late or never. Its leader hint may point to any server.
- * After the last step, each group
+ * servers. A server may reply late or never. Its leader hint may point to any server. After the last step, each group
  * has a leader, and all servers reply.
  */
 public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientModelTest.Kind>> {

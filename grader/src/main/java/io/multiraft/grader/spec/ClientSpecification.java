@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a client must react to a reply, as functions: rules 16 to 19 of step 2B, without times. {@link ClientJudge}
- * checks how long a client waits.
+ * How a client must react to a reply, as functions: rules 16 to 19 of step 2B, apart from their timing.
+ * {@link ClientJudge} checks how long a client waits.
  */
 final class ClientSpecification {
     private ClientSpecification() {}

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state of the state machine in a model-based test: the list of all commands that it has applied. Each command has
- * a record of its own. Another record, whose key contains the number of commands, comes before them. This key is
- * different after each command, so that records of two snapshots cannot mix without being noticed.
+ * The state of the state machine in a model-based test: the list of all commands that it has applied. Each command is
+ * stored in a record of its own. These records are preceded by a count record, whose key contains the number of
+ * commands. This key changes with each command, so a mix of records from two snapshots is detected.
  */
 record CommandList(List<ByteString> commands) {
     private static final ByteString COUNT_PREFIX = ByteString.copyFromUtf8("applied ");

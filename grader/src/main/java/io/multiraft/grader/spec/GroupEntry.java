@@ -6,7 +6,7 @@ import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
 import java.util.Optional;
 
 /**
- * An entry of the log of a {@link ScriptedGroup}. Entries are compared by identity: equal bytes can be committed twice.
+ * An entry of the log of a {@link ScriptedRaftGroup}. Entries are compared by identity: equal bytes can be committed twice.
  */
 final class GroupEntry {
     private final long term;
@@ -14,7 +14,7 @@ final class GroupEntry {
     private final Optional<LoggedCommand> command;
 
     /**
-     * An entry that the service under test has encoded; {@code command} is empty if it does not belong to a request.
+     * An entry that the service under test has encoded; {@code command} is empty if the entry belongs to no request.
      */
     GroupEntry(long term, ByteString bytes, Optional<LoggedCommand> command) {
         this.term = term;

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The Raft of one member of a {@link ScriptedGroup}, on top of which the service under test runs. It does something
- * only when the test says so, but then behaves like every correct Raft: it calls the role listener after each change,
- * replaces entries only after that, and applies only committed entries, in order.
+ * The Raft of one member of a {@link ScriptedRaftGroup}, on top of which the service under test runs. It acts only when the
+ * test tells it to, but then behaves like every correct Raft. It calls the role listener after each change of role or
+ * term, and before it replaces any entries. It applies only committed entries, in order.
  */
 final class GroupMember implements Raft {
     private static final String SNAPSHOT_KEYSPACE = "received";
@@ -43,7 +43,7 @@ final class GroupMember implements Raft {
 
     private record PendingRead(Consumer<ReadIndex> onResult) {}
 
-    private final ScriptedGroup group;
+    private final ScriptedRaftGroup group;
     private final Address address;
     private final boolean isAlone;
     private final int maxCommandBytes;
@@ -74,10 +74,11 @@ final class GroupMember implements Raft {
     /** The latest request that was accepted at each index. */
     private final Map<Long, ServiceRequest> accepted = new HashMap<>();
 
-    /** The request that the service is receiving. */
+    /** The client request that the service is handling right now; see {@link #receive}. */
     private Optional<ServiceRequest> current = Optional.empty();
 
-    GroupMember(ScriptedGroup group, Address address, boolean isAlone, int maxCommandBytes, boolean failsReadsFirst) {
+    GroupMember(
+            ScriptedRaftGroup group, Address address, boolean isAlone, int maxCommandBytes, boolean failsReadsFirst) {
         this.group = group;
         this.address = address;
         this.isAlone = isAlone;
@@ -139,7 +140,7 @@ final class GroupMember implements Raft {
             Optional.ofNullable(accepted.put(index, each)).ifPresent(ServiceRequest::replaced);
         });
         if (isAlone) {
-            commit(1, 1);
+            commit(/* commitCount= */ 1, /* applyCount= */ 1);
         }
         return new Proposal.Accepted(index, term);
     }
@@ -233,11 +234,12 @@ final class GroupMember implements Raft {
     }
 
     /**
-     * As the leader of the latest term, commits some entries and applies some of them. A leader can only commit entries
-     * up to and including one of its own term, so it may have to append a no-op.
+     * As the leader of the latest term, commits {@code commitCount} more entries, as far as the log has them, and
+     * applies up to {@code applyCount} entries. The last committed entry must be of the leader's own term, so the
+     * leader may have to commit further entries or append a no-op.
      */
-    void commit(int entries, int applied) {
-        long last = Math.min(log.size(), group.committedIndex() + entries);
+    void commit(int commitCount, int applyCount) {
+        long last = Math.min(log.size(), group.committedIndex() + commitCount);
         while (last < log.size() && !isOfCurrentTerm(last)) {
             last++;
         }
@@ -247,7 +249,7 @@ final class GroupMember implements Raft {
         }
         group.commit(List.copyOf(log.subList((int) group.committedIndex(), (int) last)));
         commitIndex = group.committedIndex();
-        apply(applied);
+        apply(applyCount);
     }
 
     private boolean isOfCurrentTerm(long index) {
@@ -255,7 +257,7 @@ final class GroupMember implements Raft {
     }
 
     /** Receives all committed entries from the leader of the latest term, and applies some of them. */
-    void receiveEntries(int applied) {
+    void receiveEntries(int applyCount) {
         if (!group.leader().equals(Optional.of(address))) {
             follow(group.leader());
             if (!hasAllCommittedEntries()) {
@@ -263,7 +265,7 @@ final class GroupMember implements Raft {
             }
             commitIndex = group.committedIndex();
         }
-        apply(applied);
+        apply(applyCount);
     }
 
     /** Applies the next committed entries, and in a group of one server also those that the service adds meanwhile. */
@@ -289,7 +291,7 @@ final class GroupMember implements Raft {
     /** Confirms the leadership for all pending reads. This member must be the leader of the latest term. */
     void confirmReads() {
         if (!isOfCurrentTerm(commitIndex)) {
-            commit(0, 0);
+            commit(/* commitCount= */ 0, /* applyCount= */ 0);
         }
         List<PendingRead> confirmed = pendingReads;
         pendingReads = new ArrayList<>();
@@ -326,7 +328,7 @@ final class GroupMember implements Raft {
 
     // ==== For the judge ==============================================================================================
 
-    /** Connects what the service proposes during {@code call} with {@code request}. */
+    /** Runs {@code call}, and attributes whatever the service proposes meanwhile to {@code request}. */
     void receive(ServiceRequest request, Runnable call) {
         Optional<ServiceRequest> outer = current;
         current = Optional.of(request);
@@ -334,7 +336,7 @@ final class GroupMember implements Raft {
         current = outer;
     }
 
-    ScriptedGroup group() {
+    ScriptedRaftGroup group() {
         return group;
     }
 
@@ -360,7 +362,7 @@ final class GroupMember implements Raft {
         return leadershipsLost;
     }
 
-    /** Whether a read index was requested and Raft has not returned it yet, or the service has not applied it yet. */
+    /** Whether a requested read index has not been returned yet, or a returned one is above the applied index. */
     boolean hasPendingReadIndex() {
         return !pendingReads.isEmpty() || highestReadIndex > lastApplied;
     }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  *
  * @param version version of the current configuration; 0 before the first one
  * @param servedBuckets the buckets that the group owns and has all data of
- * @param awaitedHandovers the handovers that are not complete, by the bucket that the group owns but has not received
+ * @param awaitedHandovers for each bucket that the group owns but has not fully received, its incomplete handover
  * @param copies the frozen copies, which the group keeps until the new owner has all data
  * @param pendingDeletions the complete handovers for which the previous owner may still have a frozen copy
  */

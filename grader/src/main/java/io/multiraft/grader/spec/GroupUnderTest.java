@@ -30,11 +30,11 @@ final class GroupUnderTest {
     static final long GID = 1;
     private static final int SIZE = 3;
 
-    /** How long it takes until the leader commits and applies an entry, and again until the others apply it. */
+    /** The leader commits and applies a new entry after this delay. The others apply it after twice this delay. */
     private static final long REPLICATION_MICROS = 400;
 
     /** How many entries a server may have to apply again after a restart. */
-    private static final int MAX_REPEATED = 3;
+    private static final int MAX_REAPPLIED_ENTRIES = 3;
 
     /** The keys of all Gets that a server of the group has executed with its store. */
     private final Set<String> readKeys = new HashSet<>();
@@ -102,7 +102,7 @@ final class GroupUnderTest {
         private void save() {
             if (saved.getLast().appliedIndex() < replica.appliedIndex()) {
                 saved.addLast(new SavedState(replica.appliedIndex(), replica.image()));
-                if (saved.size() > MAX_REPEATED + 1) {
+                if (saved.size() > MAX_REAPPLIED_ENTRIES + 1) {
                     saved.removeFirst();
                 }
             }
@@ -188,7 +188,7 @@ final class GroupUnderTest {
     // ---- what the test decides --------------------------------------------------------------------------------------
 
     /**
-     * Makes {@code next} the leader; {@code kept} entries that are not committed stay in the log.
+     * Makes {@code next} the leader; up to {@code kept} uncommitted entries stay in the log.
      *
      * @param previousKnows whether the previous leader hears of this. Otherwise it lags, because it receives no
      *     entries.
@@ -235,11 +235,11 @@ final class GroupUnderTest {
         simulation.submit(server.address, ScriptedReplica.INSTALL_SNAPSHOT, ByteString.EMPTY, done -> server.save());
     }
 
-    /** Restarts a server; it must apply up to {@code repeated} entries again. */
-    void restart(Server server, int repeated) {
+    /** Restarts a server; it must apply up to {@code reapplied} entries again. */
+    void restart(Server server, int reapplied) {
         SimNode node = simulation.node(server.address);
         simulation.powerOff(node, 0);
-        for (int i = 0; i < repeated && server.saved.size() > 1; i++) {
+        for (int i = 0; i < reapplied && server.saved.size() > 1; i++) {
             server.saved.removeLast();
         }
         server.applying = false;

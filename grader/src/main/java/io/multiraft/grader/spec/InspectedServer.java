@@ -46,7 +46,7 @@ final class InspectedServer implements Node {
     /** Task that compacts the log up to the last applied entry. */
     static final String COMPACT = "compact";
 
-    /** Task that requests a read index for the next read of {@link #addRead}. */
+    /** Task that requests a read index for the oldest read that {@link #addRead} has queued. */
     static final String READ = "read";
 
     /** A call of {@link Raft#propose} and its result. */
@@ -75,8 +75,8 @@ final class InspectedServer implements Node {
     /**
      * A server that has not started yet.
      *
-     * @param proposesInCallbacks whether the service proposes a command as soon as the server is elected, and another
-     *     one while it applies the first one
+     * @param proposesInCallbacks whether the service proposes a command as soon as the server is elected, and a second
+     *     command while it applies the first
      */
     InspectedServer(RaftFactory factory, RaftConfig config, boolean proposesInCallbacks, Consumer<NodeEffect> report) {
         this.factory = factory;

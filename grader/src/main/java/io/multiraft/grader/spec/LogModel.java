@@ -54,8 +54,8 @@ record LogModel(List<LogEntry> entries) {
     }
 
     /**
-     * Number of entries at the beginning that both logs have. By the Log Matching property, it is enough to find the
-     * last index at which the terms are equal.
+     * Length of the longest common prefix of both logs. By the Log Matching property, it is enough to find the last
+     * index at which the terms are equal.
      */
     long commonPrefix(LogModel other) {
         long index = Math.min(lastIndex(), other.lastIndex());

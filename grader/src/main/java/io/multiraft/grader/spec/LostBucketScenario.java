@@ -30,13 +30,15 @@ import java.util.stream.LongStream;
 
 /**
  * A scenario that shows when a group checks the owner of a bucket. A leader accepts a command while its group serves
- * the bucket, but the log already contains a configuration with which the group loses it.
+ * the bucket, but the log already contains a configuration that takes the bucket away.
  *
  * <p>This test must also work in step 4A, in which a group adopts only one configuration. Therefore the leader that
- * accepts the command runs in a simulation of its own, where this configuration does not exist yet.
+ * accepts the command runs in a separate simulation, in which the configuration that takes the bucket away does not
+ * exist yet.
  */
 public final class LostBucketScenario {
-    private static final long CONFIG_TIMEOUT_MICROS = 3_000_000;
+    private static final long AWAIT_TIMEOUT_MICROS = 3_000_000;
+    private static final long OTHER_GID = 2;
     private static final String KEY = "k";
 
     private final Implementations implementations;
@@ -64,7 +66,7 @@ public final class LostBucketScenario {
         Config initial = Config.initial(3);
         Config owned = config(1, GroupUnderTest.GID);
         ClientRequest accepted = acceptCommand(List.of(initial, owned));
-        GroupUnderTest group = boot(simulation, List.of(initial, owned, config(2, 2)));
+        GroupUnderTest group = boot(simulation, List.of(initial, owned, config(2, OTHER_GID)));
         Server leader = group.leader();
         leader.store().takeExecutions();
         leader.replica().takeApplied();
@@ -151,12 +153,12 @@ public final class LostBucketScenario {
                 adopted,
                 Property.LIVENESS,
                 () -> "The Status of a group's leader does not show version " + latest + " of the configuration within "
-                        + CONFIG_TIMEOUT_MICROS / 1_000_000 + " s after the group's start");
+                        + AWAIT_TIMEOUT_MICROS / 1_000_000 + " s after the group's start");
         return group;
     }
 
     private static boolean await(Simulation world, BooleanSupplier condition) {
-        return world.runUntil(world.nowMicros() + CONFIG_TIMEOUT_MICROS, condition);
+        return world.runUntil(world.nowMicros() + AWAIT_TIMEOUT_MICROS, condition);
     }
 
     private static boolean isWrongGroup(ByteString reply) {

@@ -33,7 +33,10 @@ public abstract class ModelBasedTest<S> {
         transcript.add(sentence);
     }
 
-    /** Records that {@code wait} lets time pass. If a violation ends it early, the transcript names no duration. */
+    /**
+     * Runs {@code wait} and records that {@code millis} ms pass. If a violation ends the wait early, the transcript
+     * only says that time passes.
+     */
     protected final void recordWait(long millis, Runnable wait) {
         int position = transcript.size();
         record("Time passes.");
@@ -51,7 +54,9 @@ public abstract class ModelBasedTest<S> {
         transcript.set(transcript.size() - 1, sentence);
     }
 
-    /** Removes the last {@code count} sentences if the transcript contains them already. Returns whether it did. */
+    /**
+     * Removes the last {@code count} sentences if they also occur earlier in the transcript. Returns whether it did.
+     */
     protected final boolean removeRepetition(int count) {
         int start = transcript.size() - count;
         List<String> last = transcript.subList(start, transcript.size());

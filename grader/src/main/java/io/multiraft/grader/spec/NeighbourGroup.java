@@ -26,8 +26,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Another group than the one under test, with scripted servers. It follows {@link ShardSpecification}, but does
- * something only when the test says so. Therefore all its messages are possible in a real cluster.
+ * A group other than the one under test, with scripted servers. It follows {@link ShardSpecification}, but acts only
+ * when the test says so. Therefore all its messages are possible in a real cluster.
  */
 final class NeighbourGroup {
 
@@ -84,7 +84,7 @@ final class NeighbourGroup {
         state = next;
     }
 
-    /** Adopts the next configuration if possible; returns whether it was. */
+    /** Adopts the next configuration if possible; returns whether it did. */
     boolean adoptNext(List<Config> history) {
         boolean possible =
                 state.version() + 1 < history.size() && ShardSpecification.mayAdopt(state, state.version() + 1);
@@ -94,7 +94,7 @@ final class NeighbourGroup {
         return possible;
     }
 
-    /** Receives all buckets that another scripted group can hand over, and lets it delete its copies. */
+    /** Receives all buckets that {@code other} can hand over, and lets {@code other} delete its frozen copies. */
     void pullFrom(NeighbourGroup other) {
         for (Handover handover : List.copyOf(state.awaitedHandovers().values())) {
             if (ShardSpecification.replyToPull(other.state, handover) == TransferError.OK) {
@@ -157,7 +157,7 @@ final class NeighbourGroup {
         data.sessions()
                 .forEach((client, sequence) -> items.add(
                         item(Keys.ofLong(client), new ScriptedState.Session(sequence, ByteString.EMPTY).encode())));
-        int records = data.records().size();
+        int recordCount = data.records().size();
         int from = cursor.isEmpty() ? 0 : (int) Keys.toLong(cursor, 0);
         int to = Math.min(items.size(), from + maxItems);
         boolean done = to == items.size();
@@ -165,8 +165,8 @@ final class NeighbourGroup {
                 .setBucket(handover.bucket())
                 .setVersion(handover.version())
                 .setCursor(cursor)
-                .addAllRecords(items.subList(Math.min(from, records), Math.min(to, records)))
-                .addAllSessions(items.subList(Math.max(from, records), Math.max(to, records)))
+                .addAllRecords(items.subList(Math.min(from, recordCount), Math.min(to, recordCount)))
+                .addAllSessions(items.subList(Math.max(from, recordCount), Math.max(to, recordCount)))
                 .setNextCursor(done ? ByteString.EMPTY : Keys.ofLong(to))
                 .setDone(done)
                 .build();

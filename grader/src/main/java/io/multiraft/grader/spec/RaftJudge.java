@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
  * service.
  *
  * <p>The specification leaves some things open: when exactly a timer fires, when a leader sends entries, when it
- * commits them. In these cases, the judge accepts what the server does, as long as it keeps the limits of the handout.
+ * commits them. In these cases, the judge accepts what the server does, within the limits that the handout sets.
  * Comments such as "1B 5" refer to the rules in the handouts, here to rule 5 of step 1B.
  *
  * <p>Justification: longer than 600 lines, because all checks share what the judge knows about the server.
@@ -50,14 +50,14 @@ final class RaftJudge implements Observer {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    /** The tests allow this delay of heartbeats and elections. */
+    /** Heartbeats and elections may be late by this much. */
     private static final long TOLERANCE = 25 * MILLI;
 
     /** Timers may seem to fire this much too early, because the judge sees a reset only when the disk has synced. */
     private static final long SYNC_TIME = 2 * MILLI;
 
-    /** A leader may give up a snapshot if the follower has not replied to a chunk for this time. */
-    private static final long CHUNK_PATIENCE = 1_000 * MILLI;
+    /** A leader may abandon a snapshot transfer if the follower has not replied to a chunk for this long. */
+    private static final long CHUNK_TIMEOUT = 1_000 * MILLI;
 
     /** A server may write this many bytes in addition to twice the size of its new entries. */
     private static final long WRITE_ALLOWANCE = 4_000;
@@ -93,10 +93,10 @@ final class RaftJudge implements Observer {
     private SimNode node;
     private ServerState state = ServerState.INITIAL;
 
-    /** For each request without a reply: checks the reply. */
+    /** For each request that the server has not answered yet, the function that will check its reply. */
     private final Map<Message, Consumer<Message>> replyChecks = new HashMap<>();
 
-    /** A request for which several reactions are permitted. The next state depends on the reply. Otherwise null. */
+    /** The unanswered request whose reply will show which of several permitted states is next; null if none. */
     private Message undecided;
 
     private final Set<Message> repliedTo = new HashSet<>();
@@ -122,8 +122,8 @@ final class RaftJudge implements Observer {
     private final Map<String, Long> lastMatchAt = new HashMap<>();
 
     /**
-     * The matchIndex of each follower before this time. If several replies arrive at the same time, the server may send
-     * a request before it has handled all of them.
+     * The matchIndex of each follower just before its time in {@link #lastMatchAt}. If several replies arrive at the
+     * same time, the server may send a request before it has handled all of them.
      */
     private final Map<String, Long> matchIndexBefore = new HashMap<>();
 
@@ -163,7 +163,7 @@ final class RaftJudge implements Observer {
     /** The {@link #compactedIndex()} after the previous event. */
     private long previousCompactedIndex;
 
-    /** The committed log, with the entries that the snapshot of the next chunk replaces. */
+    /** The committed entries that are covered by the snapshot of the next incoming chunk. */
     private LogModel committedLog = LogModel.EMPTY;
 
     /** The log when the number of written bytes was last checked. */
@@ -279,7 +279,7 @@ final class RaftJudge implements Observer {
         checkTimers();
     }
 
-    /** Adopts changes of the role whose time the server chooses: it starts an election, wins it, or steps down. */
+    /** Tracks the role changes whose timing is up to the server: starting an election, winning it, stepping down. */
     private void followRoleChanges(RaftStatus status) {
         if (state.role() != Role.LEADER && status.term() == state.term() + 1 && status.role() != Role.FOLLOWER) {
             Violation.unless(
@@ -661,9 +661,9 @@ final class RaftJudge implements Observer {
     }
 
     private static Property propertyOfWrongVote(ServerState before, RequestVoteRequest request) {
-        boolean votedForOther =
+        boolean hasVotedInTerm =
                 request.getTerm() == before.term() && before.votedFor().isPresent();
-        return votedForOther
+        return hasVotedInTerm
                 ? Property.VOTE_ONCE
                 : request.getTerm() == before.term()
                                 && !RaftSpecification.isUpToDate(
@@ -732,20 +732,20 @@ final class RaftJudge implements Observer {
             return "n1 is in term " + before.term() + " and must reject a request of term " + request.getTerm()
                     + ", but accepts it";
         }
-        String entry = prev == 0
+        String termDetails = prev == 0
                 ? ""
                 : " and prev_log_term is " + request.getPrevLogTerm()
                         + (prev > before.log().lastIndex()
                                 ? ". n1's log ends at index " + before.log().lastIndex()
                                 : ". n1's entry at this index has term "
                                         + before.log().term(prev));
-        return "prev_log_index is " + prev + entry + ". So n1 must " + (success ? "accept" : "reject")
+        return "prev_log_index is " + prev + termDetails + ". So n1 must " + (success ? "accept" : "reject")
                 + " the request, but does not";
     }
 
     /**
-     * 1B 5: a hint is optional, and so is its term. If the first entry of the term is compacted, the hint may name a
-     * later one.
+     * 1B 5: the conflict hint is optional, and so is its conflict_term. If the first entry of the conflicting term has
+     * been compacted, conflict_index may be higher than the index of that entry.
      */
     private static void checkHint(LogModel log, long compactedIndex, long prevLogIndex, AppendEntriesReply reply) {
         if ((reply.getConflictTerm() == 0 && reply.getConflictIndex() == 0) || prevLogIndex < compactedIndex) {
@@ -804,7 +804,7 @@ final class RaftJudge implements Observer {
         replyChecks.put(message, reply -> checkChunkReply(chunk, reply.parse(InstallSnapshotReply.parser())));
     }
 
-    /** Tells the judge which entries the snapshot of the next chunk replaces. */
+    /** Tells the judge which committed entries are covered by the snapshot of the next incoming chunk. */
     void learnCommittedLog(LogModel log) {
         committedLog = log;
     }
@@ -828,14 +828,14 @@ final class RaftJudge implements Observer {
             }
         }
         boolean mustBeDone = chunk.getDone() && received.equals(Set.of(chunk.getOffset()));
-        boolean done = mayBeDone;
+        boolean isDonePermitted = mayBeDone;
         Violation.unless(
-                reply.getDone() ? done : !mustBeDone && permitted.contains(reply.getNextOffset()),
+                reply.getDone() ? isDonePermitted : !mustBeDone && permitted.contains(reply.getNextOffset()),
                 Property.PROTOCOL,
                 () -> "n1 had received " + (received.size() > 1 ? "0 or " : "")
                         + Quantity.of(Collections.max(received), "record") + " of this snapshot, so its reply must be "
-                        + (done ? "done" : "")
-                        + (done && !mustBeDone ? " or " : "")
+                        + (isDonePermitted ? "done" : "")
+                        + (isDonePermitted && !mustBeDone ? " or " : "")
                         + (mustBeDone ? "" : "next_offset " + alternatives(permitted)) + ", but is "
                         + (reply.getDone() ? "done" : "next_offset " + reply.getNextOffset()));
         if (reply.getDone()) {
@@ -850,7 +850,10 @@ final class RaftJudge implements Observer {
         }
     }
 
-    /** How many records of the chunk's snapshot the server may have; several numbers if the specification is open. */
+    /**
+     * How many records of the chunk's snapshot the server may have; several numbers if the specification permits more
+     * than one.
+     */
     private Set<Long> receivedBefore(InstallSnapshotRequest chunk) {
         Optional<InstallSnapshotRequest> same =
                 partialSnapshot.filter(partial -> partial.getLastIncludedIndex() == chunk.getLastIncludedIndex());
@@ -932,14 +935,14 @@ final class RaftJudge implements Observer {
         observe();
         lastRequestAt.put(message.to().text(), simulation.nowMicros());
         switch (message.methodName()) {
-            case "RequestVote" -> sentVoteRequest(message.parse(RequestVoteRequest.parser()));
+            case "RequestVote" -> checkSentVoteRequest(message.parse(RequestVoteRequest.parser()));
             case "AppendEntries" ->
-                sentAppendEntries(message.to().text(), message.parse(AppendEntriesRequest.parser()));
-            default -> sentChunk(message.to().text(), message.parse(InstallSnapshotRequest.parser()));
+                checkSentAppendEntries(message.to().text(), message.parse(AppendEntriesRequest.parser()));
+            default -> checkSentChunk(message.to().text(), message.parse(InstallSnapshotRequest.parser()));
         }
     }
 
-    private void sentVoteRequest(RequestVoteRequest request) {
+    private void checkSentVoteRequest(RequestVoteRequest request) {
         Violation.unless(
                 termsAsCandidate.contains(request.getTerm()),
                 Property.PROTOCOL,
@@ -966,7 +969,7 @@ final class RaftJudge implements Observer {
         return term == state.term() && state.role() == Role.LEADER;
     }
 
-    private void sentAppendEntries(String follower, AppendEntriesRequest request) {
+    private void checkSentAppendEntries(String follower, AppendEntriesRequest request) {
         if (!isFromCurrentLeader(request.getTerm(), "AppendEntries")) {
             return;
         }
@@ -993,7 +996,7 @@ final class RaftJudge implements Observer {
                 request.getEntriesList().stream()
                         .map(entry -> entry.getCommand().size())
                         .toList());
-        checkRepetition(follower, prev, last);
+        checkNotAlreadyAcknowledged(follower, prev, last);
         Violation.unless(
                 request.getLeaderCommit() <= state.commitIndex()
                         && request.getLeader().equals("n1"),
@@ -1016,7 +1019,7 @@ final class RaftJudge implements Observer {
     }
 
     /** 1B 15: nextIndex is always higher than matchIndex, even after a stale reply. */
-    private void checkRepetition(String follower, long prev, long last) {
+    private void checkNotAlreadyAcknowledged(String follower, long prev, long last) {
         boolean hasJustAcknowledged = lastMatchAt.getOrDefault(follower, -1L) == simulation.nowMicros();
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);
         Violation.unless(
@@ -1026,7 +1029,7 @@ final class RaftJudge implements Observer {
                         + " has already acknowledged all entries up to index " + acknowledged);
     }
 
-    private void sentChunk(String follower, InstallSnapshotRequest chunk) {
+    private void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
         if (!isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot")) {
             return;
         }
@@ -1066,11 +1069,11 @@ final class RaftJudge implements Observer {
                                         + ", and a chunk must be done exactly if it ends with the last one"));
     }
 
-    /** 1D 9: a leader sends a lost chunk again, and not those before it, unless the follower asks for them. */
+    /** 1D 9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
     private void checkOffset(String follower, InstallSnapshotRequest chunk) {
         long now = simulation.nowMicros();
         Optional<SentChunk> last = Optional.ofNullable(lastChunks.get(follower))
-                .filter(sent -> sent.isOfSameSnapshot(chunk) && now - sent.sentAt() <= CHUNK_PATIENCE);
+                .filter(sent -> sent.isOfSameSnapshot(chunk) && now - sent.sentAt() <= CHUNK_TIMEOUT);
         last.ifPresent(sent -> Violation.unless(
                 chunk.getOffset() >= Math.min(sent.request().getOffset(), sent.nextOffset()),
                 Property.PROTOCOL,

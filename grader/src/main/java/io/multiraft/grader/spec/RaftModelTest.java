@@ -42,9 +42,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A run of a model-based test of Raft: a random sequence of requests, replies, timeouts and restarts, by which scripted
- * peers test the server {@code n1}. After the last step, the peers check whether its log is correct and whether it
- * still works.
+ * A run of a model-based test of Raft: scripted peers test the server {@code n1} with a random sequence of requests,
+ * replies, timeouts and restarts. After the last step, the peers check whether the server's log is correct and whether
+ * the server still works.
  */
 public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** One millisecond. All times are in microseconds. */
@@ -53,13 +53,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final long REPLY_TIMEOUT = 500 * MILLI;
     private static final long RECOVERY_TIMEOUT = 5_000 * MILLI;
 
-    /** A leader begins to send a snapshot this soon to a follower that replies. */
-    private static final long SNAPSHOT_START = 200 * MILLI;
+    /** How long the test waits for a leader to start sending a snapshot to a follower that needs one. */
+    private static final long SNAPSHOT_START_TIMEOUT = 200 * MILLI;
 
     /** How long a server may keep a snapshot open that it does not need any more. */
     private static final long CLEANUP_TIMEOUT = 1_100 * MILLI;
 
-    /** At most the heartbeat interval; {@link #REGULAR_PROPOSALS} such intervals are longer. */
+    /** {@code PROPOSAL_INTERVAL <= heartbeat interval < REGULAR_PROPOSALS * PROPOSAL_INTERVAL}. */
     private static final long PROPOSAL_INTERVAL = 20 * MILLI;
 
     private static final int REGULAR_PROPOSALS = 6;
@@ -69,15 +69,15 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     private static final int CONSTANT_READS = 60;
 
-    /** A server must take its timeouts from the options, so they are not the same in all tests. */
+    /** The heartbeat interval varies between runs, to check that a server takes its timeouts from the options. */
     private static final int[] HEARTBEAT_MILLIS = {50, 50, 50, 50, 50, 50, 20, 100};
 
     /** In milliseconds, for a heartbeat interval of 50 ms. For other intervals, they change in proportion. */
     private static final long[] WAITS = {2, 10, 40, 60, 120, 190, 300, 430};
 
-    static final int LONGEST_WAIT = WAITS.length - 1;
+    static final int LONGEST_WAIT_INDEX = WAITS.length - 1;
 
-    /** A choice for {@link #requestVoteWithoutWinning} of a candidate whose last entry is the same as the server's. */
+    /** The {@code choice} for {@link #requestVoteWithoutWinning} that gives the candidate the server's last entry. */
     private static final int SAME_LAST_ENTRY = 1 + 3 * 2;
 
     /** The steps that a group of one server can execute. */
@@ -96,10 +96,11 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final Address SERVER = RaftHarness.address(1);
 
     /** A request that a peer has sent to the server. */
-    private record Sent(ScriptedServer peer, MethodDescriptor<MessageLite, ?> rpc, MessageLite request, String text) {}
+    private record Sent(
+            ScriptedRaftPeer peer, MethodDescriptor<MessageLite, ?> rpc, MessageLite request, String text) {}
 
     /** A reply of a peer that has not arrived yet. */
-    private record LateReply(ScriptedServer peer, Message request, MessageLite reply) {}
+    private record LateReply(ScriptedRaftPeer peer, Message request, MessageLite reply) {}
 
     private final RaftTestProfile profile;
     private final RaftFactory factory;
@@ -113,11 +114,11 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private final boolean examinesConstantReads;
     private final RaftJudge judge;
     private final ReadJudge readJudge;
-    private final List<ScriptedServer> peers = new ArrayList<>();
+    private final List<ScriptedRaftPeer> peers = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
     private final List<LateReply> lateReplies = new ArrayList<>();
     private InspectedServer server;
-    private int commands;
+    private int commandCount;
 
     private RaftModelTest(RaftTestProfile profile, RaftFactory factory, long seed) {
         this.profile = profile;
@@ -169,7 +170,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         simulation.addObserver(new RequestCollector());
         config.members().stream()
                 .skip(1)
-                .forEach(address -> peers.add(new ScriptedServer(simulation.addScriptedPeer(address), peersGiveHints)));
+                .forEach(address ->
+                        peers.add(new ScriptedRaftPeer(simulation.addScriptedPeer(address), peersGiveHints)));
         simulation.addNode(SERVER, report -> {
             server = new InspectedServer(factory, config, proposesInCallbacks, report);
             return server;
@@ -188,7 +190,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         }
     }
 
-    private ScriptedServer peer(Address address) {
+    private ScriptedRaftPeer peer(Address address) {
         return peers.stream()
                 .filter(peer -> peer.endpoint().address().equals(address))
                 .findFirst()
@@ -242,9 +244,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return holds;
     }
 
-    private void waitFor(int wait) {
+    private void waitFor(int waitIndex) {
         long heartbeatMillis = config.options().heartbeatInterval().toMillis();
-        long millis = Math.max(1, WAITS[wait] * heartbeatMillis / HEARTBEAT_MILLIS[0]);
+        long millis = Math.max(1, WAITS[waitIndex] * heartbeatMillis / HEARTBEAT_MILLIS[0]);
         Role before = judge.state().role();
         long term = judge.state().term();
         recordWait(millis, () -> run(millis * MILLI));
@@ -257,7 +259,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     // ---- requests to the server -------------------------------------------------------------------------------------
 
     private <Q extends MessageLite, R extends MessageLite> R send(
-            ScriptedServer peer, MethodDescriptor<Q, R> rpc, Q request, R replyType, String text) {
+            ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, R replyType, String text) {
         record(text);
         ScriptedPeer.Call call = peer.endpoint().send(SERVER, rpc, request);
         boolean replied = runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
@@ -272,7 +274,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return reply;
     }
 
-    private void requestVote(ScriptedServer candidate, RaftStep step) {
+    private void requestVote(ScriptedRaftPeer candidate, RaftStep step) {
         long term = Math.max(candidate.state().term() + 1, judge.state().term() - 1 + step.amount() % 4);
         if (profile.hasEntries() && step.choice() % 3 > 0) {
             requestVoteWithoutWinning(candidate, term, step.choice() / 3);
@@ -294,7 +296,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
      * A candidate asks for a vote. Its last entry is invented, and similar to the server's. The candidate does not win,
      * because all replies to it are lost, so nobody will ever see its log.
      */
-    private void requestVoteWithoutWinning(ScriptedServer candidate, long term, int choice) {
+    private void requestVoteWithoutWinning(ScriptedRaftPeer candidate, long term, int choice) {
         LogModel log = judge.state().log();
         long lastTerm = Math.max(0, Math.min(term - 1, log.lastTerm() + choice % 3 - 1));
         long lastIndex = lastTerm == 0 ? 0 : Math.max(1, log.lastIndex() + choice / 3 % 5 - 2);
@@ -308,14 +310,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     /** Before its election, a peer may have received some entries of a leader. */
-    private void catchUp(ScriptedServer peer, int choice) {
+    private void catchUp(ScriptedRaftPeer peer, int choice) {
         leaders().stream().filter(leader -> leader != peer).findFirst().ifPresent(leader -> {
             long last = leader.state().log().lastIndex();
             replicate(leader, peer, Math.max(0, last - choice % 3));
         });
     }
 
-    private RequestVoteReply requestVote(ScriptedServer candidate, RequestVoteRequest request) {
+    private RequestVoteReply requestVote(ScriptedRaftPeer candidate, RequestVoteRequest request) {
         RequestVoteReply reply = send(
                 candidate,
                 RaftServiceGrpc.getRequestVoteMethod(),
@@ -328,7 +330,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return reply;
     }
 
-    private static RequestVoteRequest voteRequest(ScriptedServer candidate) {
+    private static RequestVoteRequest voteRequest(ScriptedRaftPeer candidate) {
         return RequestVoteRequest.newBuilder()
                 .setTerm(candidate.state().term())
                 .setCandidate(candidate.name())
@@ -337,9 +339,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 .build();
     }
 
-    private int votesOfPeers(ScriptedServer candidate, RequestVoteRequest request) {
+    private int votesOfPeers(ScriptedRaftPeer candidate, RequestVoteRequest request) {
         int votes = 0;
-        for (ScriptedServer peer : peers) {
+        for (ScriptedRaftPeer peer : peers) {
             if (peer != candidate) {
                 RaftSpecification.Transition<RequestVoteReply> transition =
                         RaftSpecification.requestVote(peer.state(), request);
@@ -354,12 +356,12 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return RaftSpecification.majority(config.members().size());
     }
 
-    private static void observeTerm(ScriptedServer peer, long term) {
+    private static void observeTerm(ScriptedRaftPeer peer, long term) {
         peer.become(RaftSpecification.adoptTerm(peer.state(), term));
     }
 
     @SuppressWarnings("unchecked")
-    private void remember(ScriptedServer peer, MethodDescriptor<?, ?> rpc, MessageLite request) {
+    private void remember(ScriptedRaftPeer peer, MethodDescriptor<?, ?> rpc, MessageLite request) {
         sent.add(new Sent(
                 peer,
                 (MethodDescriptor<MessageLite, ?>) rpc,
@@ -370,20 +372,23 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /**
      * The leaders among the peers, the one of the latest term first. A deposed leader may not know that it is deposed.
      */
-    private List<ScriptedServer> leaders() {
+    private List<ScriptedRaftPeer> leaders() {
         return peers.stream()
-                .filter(ScriptedServer::isLeader)
+                .filter(ScriptedRaftPeer::isLeader)
                 .sorted(Comparator.comparing(
-                        (ScriptedServer peer) -> -peer.state().term()))
+                        (ScriptedRaftPeer peer) -> -peer.state().term()))
                 .toList();
     }
 
-    /** The leader that acts in a step. If there is none, and in some other steps, the peers elect one without n1. */
-    private Optional<ScriptedServer> leader(RaftStep step) {
-        List<ScriptedServer> leaders = leaders();
+    /**
+     * The peer that acts as the leader in a step. If there is no leader, and sometimes even if there is one, the peers
+     * first elect a new one without n1.
+     */
+    private Optional<ScriptedRaftPeer> leader(RaftStep step) {
+        List<ScriptedRaftPeer> leaders = leaders();
         if (leaders.isEmpty() || step.peer() % 10 == 0) {
             for (int i = 0; i < peers.size(); i++) {
-                ScriptedServer peer = peers.get((step.peer() / 10 + i) % peers.size());
+                ScriptedRaftPeer peer = peers.get((step.peer() / 10 + i) % peers.size());
                 if (elect(peer)) {
                     return Optional.of(peer);
                 }
@@ -395,7 +400,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     /** Lets the peers elect {@code candidate} in a new term, if its log allows it. */
-    private boolean elect(ScriptedServer candidate) {
+    private boolean elect(ScriptedRaftPeer candidate) {
         long term =
                 1 + peers.stream().mapToLong(peer -> peer.state().term()).max().orElse(0);
         candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
@@ -408,7 +413,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     // ---- entries ----------------------------------------------------------------------------------------------------
 
-    private void appendEntries(ScriptedServer leader, RaftStep step) {
+    private void appendEntries(ScriptedRaftPeer leader, RaftStep step) {
         if (profile.hasEntries()) {
             appendNewEntries(leader, step.amount() % 4);
             if (step.amount() % 5 < 3) {
@@ -426,7 +431,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         appendEntries(leader, prev, count);
     }
 
-    private AppendEntriesReply appendEntries(ScriptedServer leader, long prev, long count) {
+    private AppendEntriesReply appendEntries(ScriptedRaftPeer leader, long prev, long count) {
         AppendEntriesRequest request = request(leader, prev, count);
         String entries = count == 0 ? "a heartbeat" : LogModel.describeEntries(prev + 1, prev + count);
         AppendEntriesReply reply = send(
@@ -442,7 +447,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return reply;
     }
 
-    private static AppendEntriesRequest request(ScriptedServer leader, long prev, long count) {
+    private static AppendEntriesRequest request(ScriptedRaftPeer leader, long prev, long count) {
         LogModel log = leader.state().log();
         return AppendEntriesRequest.newBuilder()
                 .setTerm(leader.state().term())
@@ -454,7 +459,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 .build();
     }
 
-    private void appendNewEntries(ScriptedServer leader, int count) {
+    private void appendNewEntries(ScriptedRaftPeer leader, int count) {
         List<LogEntry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             entries.add(LogEntry.newBuilder()
@@ -466,16 +471,16 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private ByteString newCommand(int bytes) {
-        String name = "c" + ++commands;
+        String name = "c" + ++commandCount;
         return ByteString.copyFromUtf8(name + " ".repeat(Math.max(0, bytes - name.length())));
     }
 
     /** A leader copies its log to the other peers, and commits it if a majority has it even without n1. */
-    private void commit(ScriptedServer leader) {
+    private void commit(ScriptedRaftPeer leader) {
         ServerState state = leader.state();
         long last = state.log().lastIndex();
         int copies = 1;
-        for (ScriptedServer peer : peers) {
+        for (ScriptedRaftPeer peer : peers) {
             if (peer != leader && replicate(leader, peer, last)) {
                 copies++;
             }
@@ -486,7 +491,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     /** A leader copies the first {@code count} entries of its log to another peer; false if the peer rejects them. */
-    private static boolean replicate(ScriptedServer leader, ScriptedServer peer, long count) {
+    private static boolean replicate(ScriptedRaftPeer leader, ScriptedRaftPeer peer, long count) {
         AppendEntriesRequest request = request(leader, 0, count);
         RaftSpecification.Transition<AppendEntriesReply> transition =
                 RaftSpecification.appendEntries(peer.state(), request);
@@ -496,7 +501,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     // ---- snapshots --------------------------------------------------------------------------------------------------
 
-    private void installSnapshot(ScriptedServer leader, RaftStep step) {
+    private void installSnapshot(ScriptedRaftPeer leader, RaftStep step) {
         appendNewEntries(leader, step.amount() % 3);
         commit(leader);
         long index = leader.state().commitIndex() - (step.amount() % 7 == 0 ? 1 : 0);
@@ -558,7 +563,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     // ---- replies to the server --------------------------------------------------------------------------------------
 
-    private void reply(ScriptedServer peer, RaftStep step) {
+    private void reply(ScriptedRaftPeer peer, RaftStep step) {
         List<Message> requests = peer.requests();
         if (requests.isEmpty()) {
             return;
@@ -586,12 +591,12 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         run(2 * MILLI);
     }
 
-    private void reply(ScriptedServer peer, Message request, boolean isLate) {
+    private void reply(ScriptedRaftPeer peer, Message request, boolean isLate) {
         sendReply(peer, request, peer.handleRequest(request, judge.state().log()), isLate, true);
     }
 
     private void sendReply(
-            ScriptedServer peer, Message request, MessageLite reply, boolean isLate, boolean isRecorded) {
+            ScriptedRaftPeer peer, Message request, MessageLite reply, boolean isLate, boolean isRecorded) {
         if (isRecorded) {
             record(peer.name() + " handles " + describe(request) + ", and replies " + describe(reply) + "."
                     + (isLate ? " The reply does not arrive now." : ""));
@@ -604,7 +609,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     /** A peer replies to several requests. If it rejects more than one, only the first rejection arrives now. */
-    private void reply(ScriptedServer peer, List<Message> requests, boolean isRecorded) {
+    private void reply(ScriptedRaftPeer peer, List<Message> requests, boolean isRecorded) {
         boolean hasRejected = false;
         for (Message request : requests) {
             MessageLite reply = peer.handleRequest(request, judge.state().log());
@@ -634,7 +639,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return (chunk.getDone() ? "done" : "next_offset " + chunk.getNextOffset()) + " in term " + chunk.getTerm();
     }
 
-    private void replyInHigherTerm(ScriptedServer peer, RaftStep step) {
+    private void replyInHigherTerm(ScriptedRaftPeer peer, RaftStep step) {
         if (!peer.requests().isEmpty()) {
             long term = 1 + Math.max(peer.state().term(), judge.state().term());
             peer.become(RaftSpecification.startElection(peer.state(), term, peer.name()));
@@ -643,14 +648,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     /**
-     * Each peer replies to all requests of the server, or only to the latest one; then the other requests are lost.
-     * Often, one of the peers is left out, so that it lags. In a group of five servers, these can be two.
+     * Each peer replies either to all requests of the server, or only to the latest one while the others are lost.
+     * Often, one peer is left out, so that it lags. In a group of five servers, two peers may be left out.
      */
     private void replyFromAll(RaftStep step) {
         int leftOut = step.amount() % 2 == 0 ? step.peer() % 2 : peers.size();
         int endOfLeftOut = leftOut + (peers.size() == 4 && step.amount() % 4 == 0 ? 2 : 1);
         for (int i = 0; i < peers.size(); i++) {
-            ScriptedServer peer = peers.get(i);
+            ScriptedRaftPeer peer = peers.get(i);
             if (i >= leftOut && i < endOfLeftOut && peers.size() > 1) {
                 continue;
             }
@@ -670,7 +675,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         run(MILLI);
     }
 
-    /** A server that is never idle must do everything else in time, too. */
+    /** Keeps the server busy with proposals. It must still meet its other deadlines, for example for heartbeats. */
     private void proposeRegularly() {
         record("The service proposes a command every " + PROPOSAL_INTERVAL / MILLI + " ms, " + REGULAR_PROPOSALS
                 + " times.");
@@ -706,7 +711,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     // ==== After the last step ========================================================================================
 
-    /** Checks the server with further requests. They may change its state, because all steps have been executed. */
+    /** Checks the server with further requests. These may change the server's state, because no steps follow. */
     private void examine() {
         record("Now the test checks whether n1 still works.");
         if (peers.isEmpty()) {
@@ -719,7 +724,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         } else if (judge.state().role() == Role.LEADER) {
             examineLeader();
         } else if (examinesElectionTimer) {
-            waitFor(LONGEST_WAIT);
+            waitFor(LONGEST_WAIT_INDEX);
         }
         examineLog();
         expectSnapshotsClosed("n1 is not the leader");
@@ -776,15 +781,15 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
      * one of them needs a snapshot, the leader waits for its reply to the first chunk.
      */
     private void examineMajority() {
-        List<ScriptedServer> followers = peers.stream()
+        List<ScriptedRaftPeer> followers = peers.stream()
                 .sorted(Comparator.comparing(peer -> -peer.state().log().lastIndex()))
                 .toList();
-        ScriptedServer slowest = followers.get(followers.size() - 1);
-        long snapshotTimeout = simulation.nowMicros() + SNAPSHOT_START;
+        ScriptedRaftPeer slowest = followers.get(followers.size() - 1);
+        long snapshotDeadline = simulation.nowMicros() + SNAPSHOT_START_TIMEOUT;
         while (isLeader()
                 && slowest.state().log().lastIndex() < judge.compactedIndex()
                 && !isSendingSnapshotTo(slowest)
-                && simulation.nowMicros() < snapshotTimeout) {
+                && simulation.nowMicros() < snapshotDeadline) {
             replyToPendingRequests(peers, Set.of("InstallSnapshot"));
             run(5 * MILLI);
         }
@@ -830,13 +835,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         return judge.state().role() == Role.LEADER;
     }
 
-    private static boolean isSendingSnapshotTo(ScriptedServer peer) {
+    private static boolean isSendingSnapshotTo(ScriptedRaftPeer peer) {
         return peer.requests().stream().anyMatch(request -> request.methodName().equals("InstallSnapshot"));
     }
 
     /** Some peers reply to all requests of the server, except to those of the methods {@code ignored}. */
-    private void replyToPendingRequests(List<ScriptedServer> replying, Set<String> ignored) {
-        for (ScriptedServer peer : replying) {
+    private void replyToPendingRequests(List<ScriptedRaftPeer> replying, Set<String> ignored) {
+        for (ScriptedRaftPeer peer : replying) {
             List<Message> requests = peer.requests().stream()
                     .filter(request -> !ignored.contains(request.methodName()))
                     .toList();
@@ -848,7 +853,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private boolean followersAreUpToDate() {
         ServerState leader = judge.state();
         return peers.stream()
-                .map(ScriptedServer::state)
+                .map(ScriptedRaftPeer::state)
                 .allMatch(peer -> peer.log().lastIndex() == leader.log().lastIndex()
                         && peer.log().lastTerm() == leader.log().lastTerm()
                         && peer.commitIndex() == leader.commitIndex());
@@ -860,7 +865,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 + leader.log().describeEnd() + " (committed: " + leader.commitIndex()
                 + "). All other servers have replied to its requests for " + RECOVERY_TIMEOUT / 1_000 / MILLI
                 + " s, but not all of them are up to date:");
-        for (ScriptedServer peer : peers) {
+        for (ScriptedRaftPeer peer : peers) {
             facts.append(' ')
                     .append(peer.name())
                     .append("'s log ")
@@ -877,9 +882,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
      * its whole log, and each command can be compared.
      */
     private void examineLog() {
-        ScriptedServer leader = peers.stream()
+        ScriptedRaftPeer leader = peers.stream()
                 .sorted(Comparator.comparing(
-                                (ScriptedServer peer) -> -peer.state().log().lastTerm())
+                                (ScriptedRaftPeer peer) -> -peer.state().log().lastTerm())
                         .thenComparing(peer -> -peer.state().log().lastIndex()))
                 .filter(this::elect)
                 .findFirst()

@@ -24,11 +24,11 @@ public record RaftStep(Kind kind, int peer, int choice, int amount) {
         REPEAT_REQUEST,
         /** A peer replies to a request of the server. */
         REPLY,
-        /** A reply to the server arrives that was delayed. */
+        /** A delayed reply reaches the server. */
         DELIVER_LATE_REPLY,
         /** A peer that has started an election in a higher term replies to a request of the server. */
         REPLY_IN_HIGHER_TERM,
-        /** All peers reply to the requests of the server, or all but one. */
+        /** All peers, or all but one or two, reply to the requests of the server. */
         ALL_REPLY,
         /** Nothing happens for some time. */
         WAIT,

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What can happen in the model-based tests of a Raft server, for each step of lab 1 and for step 2D. What is listed
- * several times is more frequent.
+ * What can happen in the model-based tests of a Raft server, for each step of lab 1 and for step 2D. A kind of step
+ * that is listed several times is drawn more often.
  */
 public enum RaftTestProfile {
     /** Step 1A: elections and heartbeats, with empty logs. */
@@ -146,7 +146,7 @@ public enum RaftTestProfile {
     /** Steps that usually make the server a leader with some entries. With single random steps, this would be rare. */
     private void addElection(List<RaftStep> steps, SimRandom random) {
         int laggingPeer = random.nextInt(2);
-        steps.add(new RaftStep(Kind.WAIT, 0, 0, RaftModelTest.LONGEST_WAIT));
+        steps.add(new RaftStep(Kind.WAIT, 0, 0, RaftModelTest.LONGEST_WAIT_INDEX));
         steps.add(drawStep(Kind.ALL_REPLY, random));
         for (int i = random.nextInt(4); i > 0 && hasEntries(); i--) {
             steps.add(drawStep(Kind.PROPOSE, random));

@@ -28,7 +28,7 @@ public final class RandomSteps<S> {
     private final Supplier<ModelBasedTest<S>> newTest;
     private long events;
 
-    /** Stands for {@code steps}; {@code newTest} creates a test for each execution. */
+    /** Wraps {@code steps}; {@code newTest} creates a fresh test for each execution. */
     public RandomSteps(List<S> steps, Supplier<ModelBasedTest<S>> newTest) {
         this.steps = steps;
         this.newTest = newTest;
@@ -36,10 +36,10 @@ public final class RandomSteps<S> {
 
     /**
      * Executes the steps. If they fail, removes as many steps as possible, executes the remaining ones again, and
-     * throws their failure. But a {@link TodoException} is thrown at once.
+     * throws their failure. A {@link TodoException} is rethrown at once, without shrinking.
      *
-     * @param onStart receives the test of the first and the last execution, before they start
-     * @param onlyReported whether {@code onStart} receives only the last one, which the report describes
+     * @param onStart is called with the test before the first execution and before the last one
+     * @param onlyReported whether to call {@code onStart} only for the last execution, which the report describes
      */
     public void execute(Consumer<ModelBasedTest<S>> onStart, boolean onlyReported) {
         List<S> shortest = steps;
@@ -83,7 +83,7 @@ public final class RandomSteps<S> {
                 : failure.getClass() == other.getClass();
     }
 
-    /** Removes steps, first many at a time, as long as the others still fail in the same way. */
+    /** Removes steps, first many at a time, as long as the remaining ones still fail in the same way. */
     private List<S> shrink(List<S> failing, RuntimeException failure) {
         List<S> smallest = failing;
         events = 0;

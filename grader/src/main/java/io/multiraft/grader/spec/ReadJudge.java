@@ -73,7 +73,7 @@ final class ReadJudge implements Observer {
     private final Map<Message, Long> sendOrder = new HashMap<>();
 
     private SimNode node;
-    private int reads;
+    private int readCount;
 
     ReadJudge(Simulation simulation, RaftJudge raftJudge, int groupSize) {
         this.simulation = simulation;
@@ -83,7 +83,7 @@ final class ReadJudge implements Observer {
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        Read read = new Read(++reads, simulation.nowMicros(), raftJudge.state(), sendOrder.size());
+        Read read = new Read(++readCount, simulation.nowMicros(), raftJudge.state(), sendOrder.size());
         pending.add(read);
         return read;
     }

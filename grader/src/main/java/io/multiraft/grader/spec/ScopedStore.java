@@ -38,7 +38,7 @@ final class ScopedStore extends StoreWrapper {
     private static final ByteString WRONG_GROUP =
             KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build().toByteString();
 
-    /** Scopes that are easily confused: one is a prefix of the other, or two have the same last byte. */
+    /** Scopes that are easily confused: 1 is a decimal prefix of 10, and 1 and 257 have the same last byte. */
     static final List<Long> SCOPES = List.of(1L, 10L, 257L);
 
     private final Consumer<String> onMistake;
@@ -52,7 +52,7 @@ final class ScopedStore extends StoreWrapper {
     /**
      * A command of the service itself that changes a scope.
      *
-     * @param scope the position of the scope, from 0 to 2
+     * @param scope the position of the scope in {@link #SCOPES}
      * @param target the position of the scope to which sessions are copied
      */
     static KvCommand changeCommand(Change change, int scope, int target) {
@@ -78,7 +78,7 @@ final class ScopedStore extends StoreWrapper {
         };
     }
 
-    /** The scope that a command of {@link #changeCommand} names at {@code position}. */
+    /** The scope that a command of {@link #changeCommand} names: its scope at position 0, its target at position 1. */
     static long argument(KvCommand command, int position) {
         return SCOPES.get(Character.digit(command.getValue().byteAt(position), 10));
     }
@@ -119,7 +119,7 @@ final class ScopedStore extends StoreWrapper {
         }
     }
 
-    /** Copies one session after the other, each with a scan of its own that begins after the previous one. */
+    /** Copies the sessions one by one. Each is found by a new scan that begins after the previous session's key. */
     private void copySessions(long scope, long target, State state) {
         ByteString start = ByteString.EMPTY;
         Optional<StoredRecord> next = firstSession(scope, start, state);

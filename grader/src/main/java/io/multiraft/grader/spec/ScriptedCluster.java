@@ -37,8 +37,8 @@ interface ScriptedCluster {
     boolean isResponsible(Group group, KvCommand command);
 
     /**
-     * A text that the reason must contain if the client gives up {@code command}, which was submitted at {@code
-     * micros}; empty if any reason is permitted.
+     * The text that the client's reason for giving up {@code command} must contain; empty if any reason is permitted.
+     * The command was submitted at {@code micros}.
      */
     String requiredReason(KvCommand command, long micros);
 

@@ -73,7 +73,7 @@ final class ScriptedLog {
         }
     }
 
-    /** Starts a new term. The new leader has all committed entries, and {@code kept} of the others. */
+    /** Starts a new term. The new leader has all committed entries, and the first {@code kept} uncommitted ones. */
     void changeLeader(Address newLeader, long kept) {
         term++;
         leader = Optional.of(newLeader);

@@ -81,10 +81,10 @@ final class ScriptedReplica<C> implements ReplicatedService {
     /** The requests that have no outcome yet, by id. */
     private final TreeMap<Long, Consumer<Outcome>> pending = new TreeMap<>();
 
-    /** The ids of these requests, by the index of their log entry. */
+    /** The ids of the pending requests, by the index of their log entry. */
     private final TreeMap<Long, Long> pendingEntries = new TreeMap<>();
 
-    /** The ids of those requests that propose a configuration. */
+    /** The ids of the pending requests that propose a configuration. */
     private final Set<Long> pendingConfigs = new HashSet<>();
 
     private final List<PendingRead> pendingReads = new ArrayList<>();
@@ -145,9 +145,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
         return state.image();
     }
 
-    /**
-     * The number of proposals without an outcome that contain a configuration, if {@link GroupCommands} encoded them.
-     */
+    /** The number of pending proposals of configurations. Only those encoded by {@link GroupCommands} are counted. */
     int pendingConfigs() {
         return pendingConfigs.size();
     }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /**
  * The servers of lab 4: three groups whose buckets move, and config servers that may be down. The third group may leave
  * and join again with another server. The client under test queries the config servers with a scripted
- * {@link ConfigClient}, so that it is known which configurations it has received.
+ * {@link ConfigClient}, so that the test knows which configurations the client has received.
  */
 final class ScriptedShardedCluster implements ScriptedCluster {
     private static final long MILLI = 1_000;
@@ -49,7 +49,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     private static final SortedMap<Long, List<Address>> GROUPS =
             new TreeMap<>(Map.of(1L, addresses(1, 3), 2L, addresses(4, 6), LAST_GID, addresses(7, 7)));
 
-    private static final List<Address> OTHER_SERVER = addresses(8, 8);
+    private static final List<Address> REPLACEMENT_SERVERS = addresses(8, 8);
 
     /** A configuration that the client has received. */
     private record Received(Config config, long micros) {}
@@ -125,7 +125,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     @Override
     public Group groupOf(String server) {
-        return Stream.of(groups, GROUPS, withOtherServer())
+        return Stream.of(groups, GROUPS, withReplacementServers())
                 .flatMap(each -> each.entrySet().stream())
                 .map(each -> group(each.getKey(), each.getValue()))
                 .filter(group -> group.servers().contains(server))
@@ -190,13 +190,13 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     @Override
     public List<Address> servers() {
-        return Stream.concat(GROUPS.values().stream().flatMap(List::stream), OTHER_SERVER.stream())
+        return Stream.concat(GROUPS.values().stream().flatMap(List::stream), REPLACEMENT_SERVERS.stream())
                 .toList();
     }
 
-    private static SortedMap<Long, List<Address>> withOtherServer() {
+    private static SortedMap<Long, List<Address>> withReplacementServers() {
         SortedMap<Long, List<Address>> changed = new TreeMap<>(GROUPS);
-        changed.put(LAST_GID, OTHER_SERVER);
+        changed.put(LAST_GID, REPLACEMENT_SERVERS);
         return changed;
     }
 
@@ -207,7 +207,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
             return Optional.of("The config servers " + (configServersAreDown ? "crash." : "run again."));
         }
         if (choice % 6 == 1) {
-            groups = groups.equals(GROUPS) ? withOtherServer() : GROUPS;
+            groups = groups.equals(GROUPS) ? withReplacementServers() : GROUPS;
             history.add(new Config(latest().version() + 1, latest().buckets(), groups));
             return Optional.of("In version " + latest().version() + " of the configuration, group " + LAST_GID
                     + " consists of " + groups.get(LAST_GID).get(0) + ".");

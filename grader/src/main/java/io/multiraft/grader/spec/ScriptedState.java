@@ -28,7 +28,7 @@ final class ScriptedState implements State {
         storage = new MemoryStorage(image);
     }
 
-    /** The current content, which never changes. */
+    /** An immutable image of the current content. */
     MemoryStorage.Image image() {
         return storage.image();
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A step of a {@link ModelBasedTest}. Its numbers choose among what is possible when the step is executed. If nothing is
- * possible, the step does nothing, so any steps can be removed from a test.
+ * A step of a {@link ModelBasedTest}. Its numbers choose among what is possible when the step is executed. If nothing
+ * is possible, the step does nothing, so any steps can be removed from a test.
  *
  * @param <K> the kinds of steps
  * @param selector selects what the step concerns, for example a server, a client or a request

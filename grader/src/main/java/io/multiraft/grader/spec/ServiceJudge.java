@@ -33,13 +33,13 @@ final class ServiceJudge {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    /** A request must complete this soon when its outcome is known. */
+    /** A request must complete within this time after its outcome is known. */
     static final long REPLY_DELAY = 20 * MILLI;
 
     /** A request may time out this much later than its timeout says. */
     static final long TIMEOUT_TOLERANCE = 1_000 * MILLI;
 
-    /** The log may be this many times as long as the limit for its compaction. */
+    /** The applied commands in the log may take up to this many times {@code compactAfterBytes}. */
     private static final long MAX_LOG_RATIO = 8;
 
     private final Simulation simulation;
@@ -203,7 +203,7 @@ final class ServiceJudge {
         String facts = "The outcome of " + request.text() + " is " + describe(request, outcome) + ", but "
                 + (permitted.isEmpty()
                         ? (request.method() == Method.READ && request.entry().isEmpty()
-                                ? "the read must wait until index " + request.committedBefore() + " is applied"
+                                ? "the read must wait until index " + request.commitIndexWhenSent() + " is applied"
                                 : "no applied entry contained this command")
                         : permitted.stream()
                                 .map(each -> describe(request, each))
@@ -222,7 +222,7 @@ final class ServiceJudge {
     /** All results that are correct, depending on what the member had applied when the request completed. */
     private List<Outcome> permittedResults(ServiceRequest request) {
         GroupMember member = request.member();
-        ScriptedGroup group = member.group();
+        ScriptedRaftGroup group = member.group();
         LoggedCommand command = request.command();
         long applied = request.appliedAtCompletion();
         List<Outcome> permitted = new ArrayList<>();
@@ -240,7 +240,7 @@ final class ServiceJudge {
         }
         // 2D 5 and 7: a read returns a state that contains everything that was committed when it arrived
         boolean isRead = request.method() == Method.READ && request.entry().isEmpty();
-        for (long index = request.committedBefore(); isRead && index <= applied; index++) {
+        for (long index = request.commitIndexWhenSent(); isRead && index <= applied; index++) {
             permitted.add(specification.read(group.state(index), command.command()));
         }
         return permitted;

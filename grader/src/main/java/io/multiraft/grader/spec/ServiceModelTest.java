@@ -52,7 +52,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     /** After this time, relaxed writes are on disk. */
     private static final long FLUSH_TIME = 15 * MILLI;
 
-    /** Keys that are easily confused: two with the same hash code, two that are no text, and the empty one. */
+    /** Keys that are easily confused: two with the same hash code, two that are not valid UTF-8, and the empty one. */
     private static final List<ByteString> KEYS = List.of(
             ByteString.copyFromUtf8("AaAa"),
             ByteString.copyFromUtf8("BBBB"),
@@ -87,15 +87,15 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     private final Implementations implementations;
     private final Simulation simulation;
     private final ServiceOptions options;
-    private final ScriptedGroup group;
+    private final ScriptedRaftGroup group;
     private final List<GroupMember> members;
     private final ServiceJudge judge;
     private final List<ByteString> keys;
-    private final int lastLeader;
+    private final int finalLeaderIndex;
     private final List<Client> clients;
     private final Map<GroupMember, ServiceNode> nodes = new HashMap<>();
     private final Map<GroupMember, TransferredSnapshot> earlierSnapshots = new HashMap<>();
-    private int values;
+    private int valueCount;
 
     private ServiceModelTest(ServiceTestProfile profile, Implementations implementations, long seed) {
         this.profile = profile;
@@ -115,14 +115,14 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                 Duration.ofSeconds(SimRandom.of(seed, 0x54494D45).chancePermille(250) ? 5 : 2),
                 random.nextBoolean() ? 20 : 100_000);
         ServiceSpecification specification = new ServiceSpecification(LIMITS, profile.hasScopes());
-        this.group = new ScriptedGroup(specification, RaftHarness.address(3));
+        this.group = new ScriptedRaftGroup(specification, RaftHarness.address(3));
         boolean failsReadsFirst = random.nextBoolean();
         this.members = IntStream.rangeClosed(1, isAlone ? 1 : 2)
                 .mapToObj(number -> new GroupMember(
                         group, RaftHarness.address(number), isAlone, MAX_COMMAND_BYTES, failsReadsFirst))
                 .toList();
         this.keys = profile.hasScopes() ? SCOPED_KEYS : KEYS;
-        this.lastLeader = random.nextInt(members.size());
+        this.finalLeaderIndex = random.nextInt(members.size());
         this.judge = new ServiceJudge(
                 simulation,
                 specification,
@@ -250,7 +250,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
 
     private KvCommand writeCommand(ScriptedStep<Kind> step) {
         ByteString key = keys.get(step.choice() % keys.size());
-        String value = step.amount() % 6 == 5 ? "" : "v" + ++values;
+        String value = step.amount() % 6 == 5 ? "" : "v" + ++valueCount;
         int special = step.amount() % 40;
         if (special < 4) {
             int[] sizes = {LIMITS.maxValueBytes(), LIMITS.maxValueBytes() + 1, 0, MAX_COMMAND_BYTES + 500};
@@ -282,7 +282,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         client.lastSequence += isRead ? 0 : 1;
         ServiceRequest next = isRead
                 ? read(client, keys.get(0))
-                : request(client, command(Operation.APPEND, keys.get(0), "v" + ++values), previous.followUps() - 1);
+                : request(client, command(Operation.APPEND, keys.get(0), "v" + ++valueCount), previous.followUps() - 1);
         judge.watch(next);
         record("As soon as the client has the outcome of " + previous.text() + ", it sends " + next.text() + " to "
                 + previous.member().address() + ".");
@@ -307,6 +307,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                 + (command.getValue().isEmpty() ? "" : " " + FieldText.of(command.getValue()));
     }
 
+    /** Sends an earlier command of the client again: the last one if {@code back} is 0, the one before it if 1. */
     private void repeat(GroupMember member, Client client, int back) {
         if (client.sent.size() > back) {
             ServiceRequest earlier = client.sent.get(client.sent.size() - 1 - back);
@@ -345,7 +346,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
             nodes.get(member).send(request);
         });
         Violation.unless(
-                !profile.hasReads()
+                !profile.forbidsReadsInLog()
                         || request.method() != Method.READ
                         || request.entry().isEmpty(),
                 Property.SIZE_BUDGET,
@@ -381,12 +382,12 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         record("n3 becomes the leader of term " + group.term() + " and commits a no-op.");
     }
 
-    private void commit(int entries, int applied) {
+    private void commit(int entriesToCommit, int entriesToApply) {
         latestLeader().ifPresent(leader -> {
             long before = group.committedIndex();
             record("");
             act(leader, () -> {
-                leader.commit(entries, applied);
+                leader.commit(entriesToCommit, entriesToApply);
                 replaceLast(leader.address() + " has committed " + range(before, group.committedIndex())
                         + " and has applied all entries up to index " + leader.appliedIndex() + ".");
             });
@@ -470,7 +471,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         }
     }
 
-    private void installSnapshot(GroupMember member, boolean fromEarlier) {
+    private void installSnapshot(GroupMember member, boolean reusesEarlierSnapshot) {
         if (members.size() == 1) {
             return;
         }
@@ -478,7 +479,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         if (source.appliedIndex() == 0) {
             return; // Raft asks for a snapshot only if the log was compacted
         }
-        if (!fromEarlier || !earlierSnapshots.containsKey(source)) {
+        if (!reusesEarlierSnapshot || !earlierSnapshots.containsKey(source)) {
             act(source, () -> earlierSnapshots.put(source, source.takeSnapshot()));
         }
         TransferredSnapshot snapshot = earlierSnapshots.get(source);
@@ -503,7 +504,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     // ==== After the last step ========================================================================================
 
     private void examine() {
-        GroupMember leader = members.get(lastLeader);
+        GroupMember leader = members.get(finalLeaderIndex);
         if (members.size() > 1) {
             elect(leader);
         }

@@ -30,10 +30,10 @@ final class ServiceNode implements Node {
     private final ReplicatedService service;
     private final Application<KvCommand> application;
 
-    /** What the service has done wrong to the application. */
+    /** The mistakes that the service has made in its use of the application. */
     private final List<String> mistakes;
 
-    /** Returns the request that a caller sends from within the callback of another one. */
+    /** Given a completed request, returns the next request, which the caller sends from within the callback. */
     private final Function<ServiceRequest, ServiceRequest> followUp;
 
     /** The virtual time; a node's own clock starts again with each boot. */
@@ -91,7 +91,7 @@ final class ServiceNode implements Node {
         });
     }
 
-    /** What the service has done wrong to the application; empty if nothing. */
+    /** The mistakes that the service has made in its use of the application; empty if there are none. */
     List<String> mistakes() {
         return mistakes;
     }

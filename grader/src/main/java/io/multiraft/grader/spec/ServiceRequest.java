@@ -25,7 +25,7 @@ final class ServiceRequest {
 
     private GroupMember member;
     private long sentMicros;
-    private long committedBefore;
+    private long commitIndexWhenSent;
     private boolean wasSentToLeader;
     private Optional<Address> leaderHint = Optional.empty();
     private long leadershipsLostBefore;
@@ -51,7 +51,7 @@ final class ServiceRequest {
     void recordSent(GroupMember receiver, long nowMicros) {
         member = receiver;
         sentMicros = nowMicros;
-        committedBefore = receiver.group().committedIndex();
+        commitIndexWhenSent = receiver.group().committedIndex();
         wasSentToLeader = receiver.isLeader();
         leaderHint = receiver.status().leader();
         leadershipsLostBefore = receiver.leadershipsLost();
@@ -113,8 +113,8 @@ final class ServiceRequest {
     }
 
     /** Number of entries that were committed when the request was sent. */
-    long committedBefore() {
-        return committedBefore;
+    long commitIndexWhenSent() {
+        return commitIndexWhenSent;
     }
 
     boolean wasSentToLeader() {

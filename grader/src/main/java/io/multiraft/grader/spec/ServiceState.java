@@ -27,7 +27,7 @@ record ServiceState(
     /** The last command of a client, and its outcome. */
     record Session(long sequence, Outcome outcome) {}
 
-    /** The same state with another value; empty removes the key. */
+    /** The same state with another value for {@code key}; {@code Optional.empty()} removes the key. */
     ServiceState withValue(ByteString key, Optional<ByteString> value) {
         Map<ByteString, ByteString> next = new HashMap<>(data);
         value.ifPresentOrElse(present -> next.put(key, present), () -> next.remove(key));
@@ -40,7 +40,7 @@ record ServiceState(
         return new ServiceState(data, next, closedScopes);
     }
 
-    /** Copies the sessions of one scope to another, where a newer session of the same client stays. */
+    /** Copies the sessions of one scope to another. If a client has a session in both, the newer one wins. */
     ServiceState withMergedSessions(long from, long to) {
         Map<SessionKey, Session> next = new HashMap<>(sessions);
         sessions.forEach((key, session) -> {

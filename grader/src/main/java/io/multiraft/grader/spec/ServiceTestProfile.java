@@ -4,8 +4,8 @@ package io.multiraft.grader.spec;
 import java.util.List;
 
 /**
- * What can happen in the model-based tests of the replicated store, for each step of lab 2. What is listed several
- * times is more frequent.
+ * What can happen in the model-based tests of the replicated store, for each step of lab 2. A kind of step that is
+ * listed several times is drawn more often.
  */
 public enum ServiceTestProfile {
     /** Step 2A: each command is sent once, and no member restarts. */
@@ -137,7 +137,7 @@ public enum ServiceTestProfile {
     }
 
     /** Whether reads must not write to the log. */
-    boolean hasReads() {
+    boolean forbidsReadsInLog() {
         return this == READS;
     }
 }

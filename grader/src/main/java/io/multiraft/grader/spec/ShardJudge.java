@@ -79,7 +79,7 @@ final class ShardJudge implements Observer {
         }
     }
 
-    /** When a request arrived: the server's last applied entry, and the last entry that a client has heard of. */
+    /** The server's applied index and {@link ShardJudge#acknowledgedIndex} at the time when a request arrived. */
     private record Arrival(long appliedIndex, long acknowledgedIndex) {}
 
     private final ShardTestProfile profile;
@@ -87,7 +87,7 @@ final class ShardJudge implements Observer {
     private final List<Config> history;
     private final ToIntFunction<String> bucketOf;
 
-    /** The state of the group after each entry; the position is the index. */
+    /** The state of the group after each entry, by log index. */
     private final List<GroupModel> states = new ArrayList<>(List.of(GroupModel.initial(GroupUnderTest.GID)));
 
     private final List<Status> statuses = new ArrayList<>(List.of(new Status(0, new TreeSet<>(), Map.of())));
@@ -109,13 +109,16 @@ final class ShardJudge implements Observer {
 
     private final Map<Message, Arrival> arrivals = new HashMap<>();
 
-    /** The requests to which a server has not replied since it started. */
+    /** The requests that a server has received since its last start and has not answered. */
     private final Set<Message> requestsWithoutReply = new LinkedHashSet<>();
 
     /** Index of the last entry whose effect a client has seen. */
     private long acknowledgedIndex;
 
-    /** The chunks that the group has received: for each cursor of a chunk, the next cursors. The last one is empty. */
+    /**
+     * The chunks that the group has received. For each handover, maps the cursor of a chunk to its next cursors. The
+     * next cursor of the last chunk is empty.
+     */
     private final Map<Handover, Map<ByteString, Set<ByteString>>> arrivedChunks = new HashMap<>();
 
     /** The complete data of the buckets of which neighbours have sent chunks. */
@@ -176,7 +179,7 @@ final class ShardJudge implements Observer {
                         + " (client=sequence number), but the sessions in the chunks are " + received.sessions());
     }
 
-    /** The requests to which a server has not replied since it started. */
+    /** The requests that a server has received since its last start and has not answered. */
     Set<Message> requestsWithoutReply() {
         return requestsWithoutReply;
     }
@@ -242,18 +245,20 @@ final class ShardJudge implements Observer {
         long version = 0;
         Map<Integer, Long> lastChanges = new HashMap<>();
         NavigableSet<Integer> serving = new TreeSet<>();
-        int next = 0;
+        int nextBucket = 0;
         do {
             StatusReply page = server.member()
-                    .status(StatusRequest.newBuilder().setFirstBucket(next).build());
+                    .status(StatusRequest.newBuilder()
+                            .setFirstBucket(nextBucket)
+                            .build());
             version = page.getConfigVersion();
             page.getBucketsList().forEach(bucket -> lastChanges.put(bucket.getBucket(), bucket.getVersion()));
             page.getBucketsList().stream()
                     .filter(bucket -> bucket.getStatus() == BucketStatus.SERVING)
                     .map(BucketState::getBucket)
                     .forEach(serving::add);
-            next = page.getNextBucket();
-        } while (next != 0);
+            nextBucket = page.getNextBucket();
+        } while (nextBucket != 0);
         return new Status(version, serving, lastChanges);
     }
 
@@ -549,8 +554,8 @@ final class ShardJudge implements Observer {
                 }
             }
             case WRONG_GROUP -> {
-                long now = server.replica().appliedIndex();
-                boolean alwaysServed = states.subList((int) arrival.appliedIndex(), (int) now + 1).stream()
+                long appliedIndex = server.replica().appliedIndex();
+                boolean alwaysServed = states.subList((int) arrival.appliedIndex(), (int) appliedIndex + 1).stream()
                         .allMatch(state -> ShardSpecification.serves(state, bucket) && !mayRefuse(state));
                 Violation.unless(
                         !alwaysServed,
@@ -558,7 +563,7 @@ final class ShardJudge implements Observer {
                         Property.LIVENESS,
                         () -> server.address() + " replies WRONG_GROUP to " + command
                                 + ", although group 1 must serve bucket " + bucket + " in version "
-                                + states.get((int) now).version());
+                                + states.get((int) appliedIndex).version());
             }
             default -> {}
         }

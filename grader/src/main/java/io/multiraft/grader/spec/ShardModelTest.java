@@ -44,8 +44,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A run of a model-based test: a scripted config server, scripted clients and two scripted groups, the neighbours, test
- * a shard group with a random sequence of events. After the last step, all servers run and reply, and all groups must
+ * A run of a model-based test of a shard group with a random sequence of events. The config server, the clients and two
+ * other groups (the neighbours) are scripted. After the last step, all servers run and reply, and all groups must
  * receive their buckets.
  */
 public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>> {
@@ -57,8 +57,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** In milliseconds. */
     private static final long[] WAITS = {3, 20, 60, 110, 110, 250, 1_100, 2_100};
 
-    /** Position in {@link #WAITS} of a time in which a leader asks the config servers for the next configuration. */
-    static final int POLL_WAIT = 3;
+    /** Position in {@link #WAITS} of a wait that is long enough for a leader to poll for the next configuration. */
+    static final int POLL_WAIT_INDEX = 3;
 
     /** How soon all groups must serve all of their buckets after the last fault. */
     private static final long SETTLE_TIMEOUT = 15 * SECOND;
@@ -72,7 +72,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** How soon a group adopts a new configuration. */
     private static final long CONFIG_TIME = 220 * MILLI;
 
-    /** How soon all frozen copies must be deleted when all groups have received their buckets. */
+    /** How soon all frozen copies must be deleted after all groups have received their buckets. */
     private static final long DELETION_TIMEOUT = 20 * SECOND;
 
     /** In each of these rounds, a leader would repeat a Delete request if it ignored the reply. */
@@ -80,7 +80,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private static final long IDLE_TIME = 110 * MILLI;
 
-    /** A leader may repeat a Delete request after this many OK replies, because it may have missed some of them. */
+    /** A leader may miss OK replies, so it may repeat a Delete request if at most this many were sent. */
     private static final int MAX_CONFIRMATIONS = 2;
 
     /** How many bytes a server may store when its group has lost all buckets. */
@@ -125,7 +125,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     private final List<NeighbourGroup> neighbours = new ArrayList<>();
     private final List<Client> clients = List.of(new Client(101), new Client(102), new Client(103));
 
-    /** Reads and writes in all buckets after the last step. The transcript does not contain its commands. */
+    /** The client that reads and writes in all buckets after the last step. The transcript omits its commands. */
     private final Client examiner = new Client(104);
 
     private final List<SentRequest> sentRequests = new ArrayList<>();
@@ -139,7 +139,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     private boolean deletionsAwaited;
     private ScriptedPeer clientEndpoint;
-    private int values;
+    private int valueCount;
 
     ShardModelTest(ShardTestProfile profile, Implementations implementations, long seed) {
         this.profile = profile;
@@ -167,7 +167,10 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         this.judge = new ShardJudge(profile, group, history, this::bucketOf);
     }
 
-    /** Half of the keys contain a random character twice, which may have a meaning for the code under test. */
+    /**
+     * Half of the keys contain a random character twice, in case the code under test treats that character specially,
+     * for example as a separator.
+     */
     private static String newKey(int number, SimRandom random) {
         if (number % 2 == 0) {
             return KEY_PREFIXES.get(number / 2 % KEY_PREFIXES.size()) + number;
@@ -262,7 +265,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             case CONFIGURE -> configure(step);
             case COMMAND -> sendCommand(step);
             case RETRY -> retry(step);
-            case PROCEED -> proceed(choose(neighbours, step.selector()), step);
+            case ADVANCE_NEIGHBOUR -> advanceNeighbour(choose(neighbours, step.selector()), step);
             case REPLY -> reply(choose(neighbours, step.selector()), step);
             case REPLY_TO_ALL -> replyToAll(step);
             case DELIVER_LATE_REPLY -> deliverLateReply(step);
@@ -276,8 +279,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                         .filter(Server::isLagging)
                         .findFirst()
                         .ifPresent(server -> electLaggingServer(server, step));
-            case DELAY_COMMITS -> delayCommits();
-            case LAG -> lag(step);
+            case TOGGLE_COMMIT_DELAY -> delayCommits();
+            case TOGGLE_LAG -> lag(step);
             case RESTART -> restart(step);
         }
     }
@@ -293,11 +296,11 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             return;
         }
         Config last = latest();
-        List<Long> members = List.copyOf(last.groups().keySet());
+        List<Long> joinedGids = List.copyOf(last.groups().keySet());
         List<Long> others =
-                Stream.of(1L, 2L, 3L).filter(gid -> !members.contains(gid)).toList();
+                Stream.of(1L, 2L, 3L).filter(gid -> !joinedGids.contains(gid)).toList();
         int kind = step.choice() % 4;
-        if (members.isEmpty() || (kind == 0 && !others.isEmpty())) {
+        if (joinedGids.isEmpty() || (kind == 0 && !others.isEmpty())) {
             long gid = choose(others, step.selector());
             List<Long> joining = profile.hasMigration() ? List.of(gid) : others;
             Map<Long, List<Address>> joined = new HashMap<>(last.groups());
@@ -307,7 +310,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                     joined,
                     last.buckets());
         } else if (kind == 1) {
-            long gid = choose(members, step.selector());
+            long gid = choose(joinedGids, step.selector());
             Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
             remaining.remove(gid);
             if (step.amount() % 3 == 0) {
@@ -317,7 +320,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             }
         } else {
             int bucket = step.amount() % buckets;
-            long gid = choose(members, step.selector());
+            long gid = choose(joinedGids, step.selector());
             List<Long> owners = new ArrayList<>(last.buckets());
             if (owners.get(bucket) != gid) {
                 owners.set(bucket, gid);
@@ -386,7 +389,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         String key = choose(keys.get(step.amount() % buckets), step.choice() / 10);
         boolean isEmpty = operation == Operation.PUT && step.choice() % 3 == 0;
         boolean hasValue = (operation == Operation.APPEND || operation == Operation.PUT) && !isEmpty;
-        String value = hasValue ? "v" + ++values + ";" : "";
+        String value = hasValue ? "v" + ++valueCount + ";" : "";
         BucketCommand command = newCommand(client, operation, key, value);
         Server server = step.choice() / 100 < 8 ? group.leader() : choose(group.servers(), step.choice());
         send(command, server);
@@ -457,7 +460,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     // ---- neighbours -------------------------------------------------------------------------------------------------
 
     /** A neighbour adopts configurations and receives buckets from the other neighbour, and a client writes to it. */
-    private void proceed(NeighbourGroup neighbour, ScriptedStep<ShardStep> step) {
+    private void advanceNeighbour(NeighbourGroup neighbour, ScriptedStep<ShardStep> step) {
         long before = neighbour.state().version();
         for (int i = 0; i <= step.amount() % 3 && neighbour.adoptNext(history); i++) {
             neighbours.forEach(neighbour::pullFrom);
@@ -477,7 +480,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     private BucketCommand newAppend(Client client, String key) {
-        return newCommand(client, Operation.APPEND, key, "v" + ++values + ";");
+        return newCommand(client, Operation.APPEND, key, "v" + ++valueCount + ";");
     }
 
     private BucketCommand newCommand(Client client, Operation operation, String key, String value) {
@@ -530,7 +533,10 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         });
     }
 
-    /** Often a server that lags: it must not confirm a deletion of which it knows nothing. */
+    /**
+     * Chooses the receiver of a Delete request. This is often a lagging server, which must not confirm a deletion of
+     * which it knows nothing.
+     */
     private Server chooseForDelete(ScriptedStep<ShardStep> step) {
         return group.servers().stream()
                 .filter(server -> server.isLagging() && step.amount() % 2 == 0)
@@ -635,6 +641,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             Optional.ofNullable(neighbour.state().copies().get(handover))
                     .ifPresent(data -> judge.learnBucket(handover, data));
         }
+        // maxItems is random here, so it also decides whether a Delete request is refused
         boolean isRefused =
                 !isAfterLastStep && maxItems == 3 && request.methodName().equals("Delete");
         MessageLite reply =
@@ -699,7 +706,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     /**
-     * A new leader has all committed entries, but it need not have applied them. So it can propose commands because of
+     * A new leader has all committed entries, but it need not have applied them. So it can propose commands based on
      * an outdated state, and the group must check them again when it executes them.
      */
     private void electLaggingServer(Server server, ScriptedStep<ShardStep> step) {
@@ -712,7 +719,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 .distinct()
                 .forEach(sent -> repeat(sent, server));
         if (step.amount() % 2 == 0) {
-            waitFor(WAITS[POLL_WAIT]);
+            waitFor(WAITS[POLL_WAIT_INDEX]);
         }
         record(server.address() + " applies all missing entries.");
         group.setLagging(server, false);
@@ -901,7 +908,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         for (int bucket : judge.state().servedBuckets().keySet()) {
             String key = keys.get(bucket).get(0);
             for (Operation operation : List.of(Operation.GET, Operation.APPEND)) {
-                String value = operation == Operation.APPEND ? "v" + ++values + ";" : "";
+                String value = operation == Operation.APPEND ? "v" + ++valueCount + ";" : "";
                 BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
                 judge.learn(command);
                 send(command, group.leader());
@@ -911,11 +918,11 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     }
 
     private void moveEverythingToGroupUnderTest() {
-        int emptied = history.size() % buckets; // group 1 may still have its records from an earlier time
+        int emptiedBucket = history.size() % buckets; // group 1 may still have old records of this bucket
         for (NeighbourGroup neighbour : neighbours) {
             for (int bucket : neighbour.state().servedBuckets().keySet()) {
                 List<String> ofBucket = keys.get(bucket);
-                if (bucket == emptied) {
+                if (bucket == emptiedBucket) {
                     ofBucket.forEach(
                             key -> executeNew(neighbour, newCommand(clients.get(0), Operation.DELETE, key, "")));
                 } else {
@@ -928,7 +935,10 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         addBalanced("only group 1 remains", Map.of(GroupUnderTest.GID, group.addresses()), latest().buckets());
     }
 
-    /** From step 4D on, one server lags during this time. It must not confirm deletions of which it knows nothing. */
+    /**
+     * Moves all buckets to group 2. From step 4D on, one server of group 1 lags meanwhile, and must not confirm
+     * deletions of which it knows nothing.
+     */
     private void removeGroupUnderTest() {
         Server follower = group.servers().stream()
                 .filter(server -> server != group.leader())
@@ -984,7 +994,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         }
     }
 
-    /** What the groups should have deleted. */
+    /** Describes something that the groups should have deleted by now; empty if nothing is left. */
     private Optional<String> findGarbage() {
         for (NeighbourGroup neighbour : neighbours) {
             GroupModel state = neighbour.state();

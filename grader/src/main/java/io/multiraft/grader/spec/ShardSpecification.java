@@ -13,15 +13,15 @@ import java.util.Optional;
  * changes only when its servers execute a command of their log. There is no time and no network here.
  *
  * <p>The scripted groups of a model-based test follow these functions, and {@link ShardJudge} compares the group under
- * test with them. The parameter {@code history} contains all configurations; the position is the version. A comment
- * such as {@code 4A 7} refers to rule 7 of step 4A.
+ * test with them. The parameter {@code history} contains all configurations, indexed by version. A comment such
+ * as {@code 4A 7} refers to rule 7 of step 4A.
  */
 final class ShardSpecification {
     private ShardSpecification() {}
 
     // ==== 4A Buckets and routing =====================================================================================
 
-    /** 4A 4 and 5: a group executes only commands on buckets that it serves when it executes the command. */
+    /** 4A 4 and 5: a group executes a command only if it serves the bucket at the time of execution. */
     static boolean serves(GroupModel group, int bucket) {
         return group.servedBuckets().containsKey(bucket);
     }
@@ -52,11 +52,11 @@ final class ShardSpecification {
         return group.with(next -> {
             next.version = version;
             for (int bucket = 0; bucket < history.get(0).buckets().size(); bucket++) {
-                boolean owned = owner(history, version - 1, bucket) == group.gid();
-                boolean owns = owner(history, version, bucket) == group.gid();
-                if (owned && !owns) {
+                boolean ownedBefore = owner(history, version - 1, bucket) == group.gid();
+                boolean ownsNow = owner(history, version, bucket) == group.gid();
+                if (ownedBefore && !ownsNow) {
                     next.copies.put(new Handover(bucket, version), next.servedBuckets.remove(bucket));
-                } else if (!owned && owns) {
+                } else if (!ownedBefore && ownsNow) {
                     gain(next, group.gid(), bucket, lastOwner(history, version, bucket));
                 }
             }
@@ -102,7 +102,7 @@ final class ShardSpecification {
         return group.copies().containsKey(handover) ? TransferError.OK : TransferError.GONE;
     }
 
-    /** 4B 11 and 12, 4D 1: the state after the last chunk of a bucket that the group is waiting for. */
+    /** 4B 11 and 12, 4D 1: the state after the group has received the last chunk of an awaited bucket. */
     static GroupModel install(GroupModel group, Handover handover, BucketData data) {
         return group.with(next -> {
             next.awaitedHandovers.remove(handover.bucket());

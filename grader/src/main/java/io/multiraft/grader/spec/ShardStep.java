@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-/** What happens in a step of a {@link ShardModelTest}. */
+/**
+ * What happens in a step of a {@link ShardModelTest}. "The group" is the group under test; its neighbours are the two
+ * scripted groups.
+ */
 public enum ShardStep {
     /** There is a new configuration. */
     CONFIGURE,
     /** A client sends a new command. */
     COMMAND,
-    /** A client repeats its last command, possibly with another server or group. */
+    /** A client sends its last command again, possibly to another server or group. */
     RETRY,
     /** A neighbour adopts configurations, and clients write to its buckets. */
-    PROCEED,
+    ADVANCE_NEIGHBOUR,
     /** A neighbour replies to a request of the group. */
     REPLY,
-    /** The neighbours reply to all requests of the group, or all neighbours but one. */
+    /** All neighbours, or all but one, reply to all requests of the group. */
     REPLY_TO_ALL,
-    /** A reply to the group arrives that was delayed. */
+    /** A delayed reply arrives at the group. */
     DELIVER_LATE_REPLY,
     /** A neighbour requests chunks of a bucket from a server of the group. */
     PULL,
@@ -29,10 +32,10 @@ public enum ShardStep {
     CHANGE_LEADER,
     /** A server that lags becomes the leader. Earlier Delete requests arrive again before it has applied its log. */
     ELECT_LAGGING_SERVER,
-    /** New entries are not committed for some time. */
-    DELAY_COMMITS,
-    /** A server applies no entries for some time. */
-    LAG,
+    /** The group stops committing entries, or resumes if it has stopped. */
+    TOGGLE_COMMIT_DELAY,
+    /** A follower stops applying entries, or catches up if it already lags. */
+    TOGGLE_LAG,
     /** Some servers of the group crash and restart. */
     RESTART
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What can happen in the model-based tests of a shard group, for each step of lab 4. What is listed several times is
- * more frequent.
+ * What can happen in the model-based tests of a shard group, for each step of lab 4. A {@link ShardStep} that is listed
+ * several times is drawn more often.
  */
 public enum ShardTestProfile {
     /** Step 4A: a single configuration, commands of clients, restarts and new leaders. */
@@ -22,8 +22,8 @@ public enum ShardTestProfile {
             ShardStep.RETRY,
             ShardStep.WAIT,
             ShardStep.CHANGE_LEADER,
-            ShardStep.DELAY_COMMITS,
-            ShardStep.LAG,
+            ShardStep.TOGGLE_COMMIT_DELAY,
+            ShardStep.TOGGLE_LAG,
             ShardStep.RESTART),
 
     /** Step 4B: buckets move. */
@@ -68,8 +68,8 @@ public enum ShardTestProfile {
                 ShardStep.RETRY,
                 ShardStep.WAIT,
                 ShardStep.CHANGE_LEADER,
-                ShardStep.DELAY_COMMITS,
-                ShardStep.LAG,
+                ShardStep.TOGGLE_COMMIT_DELAY,
+                ShardStep.TOGGLE_LAG,
                 ShardStep.RESTART);
     }
 
@@ -78,9 +78,9 @@ public enum ShardTestProfile {
                 ShardStep.CONFIGURE,
                 ShardStep.CONFIGURE,
                 ShardStep.CONFIGURE,
-                ShardStep.PROCEED,
-                ShardStep.PROCEED,
-                ShardStep.PROCEED,
+                ShardStep.ADVANCE_NEIGHBOUR,
+                ShardStep.ADVANCE_NEIGHBOUR,
+                ShardStep.ADVANCE_NEIGHBOUR,
                 ShardStep.REPLY,
                 ShardStep.REPLY,
                 ShardStep.REPLY_TO_ALL,
@@ -143,17 +143,17 @@ public enum ShardTestProfile {
         return steps;
     }
 
-    /** Steps that usually let a bucket move, or a part of it. With single random steps, this would be rare. */
+    /** Adds steps that usually move a bucket, or a part of it. Independent random steps would rarely do this. */
     private void addMove(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int laggingServer = random.nextInt(CHOICES);
         boolean lags = random.nextBoolean();
         if (lags) {
             draw(steps, random, ShardStep.COMMAND, ShardStep.COMMAND);
-            steps.add(new ScriptedStep<>(ShardStep.LAG, laggingServer, 0, 0));
+            steps.add(toggleLag(laggingServer));
         }
-        steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, random.nextInt(CHOICES), 2, random.nextInt(CHOICES)));
-        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
-        draw(steps, random, ShardStep.PROCEED, ShardStep.PROCEED);
+        steps.add(moveBucket(random.nextInt(CHOICES), random.nextInt(CHOICES)));
+        steps.add(waitForConfigPoll());
+        draw(steps, random, ShardStep.ADVANCE_NEIGHBOUR, ShardStep.ADVANCE_NEIGHBOUR);
         for (int i = random.nextInt(4); i > 0; i--) {
             draw(steps, random, ShardStep.PULL, ShardStep.REPLY_TO_ALL);
         }
@@ -161,7 +161,7 @@ public enum ShardTestProfile {
             draw(steps, random, ShardStep.DELETE, ShardStep.DELETE);
         }
         if (lags && random.nextBoolean()) {
-            steps.add(new ScriptedStep<>(ShardStep.LAG, laggingServer, 0, 0)); // receives a snapshot
+            steps.add(toggleLag(laggingServer)); // receives a snapshot
             steps.add(new ScriptedStep<>(ShardStep.CHANGE_LEADER, laggingServer, 1, 0));
         }
     }
@@ -172,12 +172,12 @@ public enum ShardTestProfile {
         if (hasDeletion()) {
             addJoins(steps, random);
         }
-        for (int group = 1; group >= 0; group--) {
+        for (int groupIndex = 1; groupIndex >= 0; groupIndex--) {
             draw(steps, random, bucket, ShardStep.COMMAND, ShardStep.COMMAND);
-            steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, group, 2, bucket));
-            steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
-            steps.add(new ScriptedStep<>(ShardStep.PROCEED, 0, random.nextInt(CHOICES), 2));
-            if (group == 1) {
+            steps.add(moveBucket(groupIndex, bucket));
+            steps.add(waitForConfigPoll());
+            steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, 0, random.nextInt(CHOICES), 2));
+            if (groupIndex == 1) {
                 steps.add(new ScriptedStep<>(ShardStep.PULL, 0, 0, 5));
                 steps.add(new ScriptedStep<>(ShardStep.PULL, 0, 0, 5));
             }
@@ -203,28 +203,28 @@ public enum ShardTestProfile {
         int bucket = random.nextInt(CHOICES);
         int laggingServer = random.nextInt(CHOICES);
         addJoins(steps, random);
-        for (int group : new int[] {2, 0, 1, 0}) {
+        for (int groupIndex : new int[] {2, 0, 1, 0}) {
             draw(steps, random, bucket, ShardStep.COMMAND);
-            steps.add(new ScriptedStep<>(ShardStep.LAG, laggingServer, 0, 0));
-            steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, group, 2, bucket));
+            steps.add(toggleLag(laggingServer));
+            steps.add(moveBucket(groupIndex, bucket));
             addTransfers(steps, random);
-            steps.add(new ScriptedStep<>(ShardStep.LAG, laggingServer, 0, 0));
+            steps.add(toggleLag(laggingServer));
         }
         steps.add(new ScriptedStep<>(ShardStep.CHANGE_LEADER, laggingServer, 1, 0));
-        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
+        steps.add(waitForConfigPoll());
         steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 0, 0, 2)); // group 3 refuses again
         steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 1, 0, 0)); // group 2 deletes its copy
     }
 
     /**
-     * Group 1 loses a bucket, gains it, and loses it again. A server lags from the first loss on, and becomes the
+     * Group 1 loses a bucket, regains it, and loses it again. A server lags from the first loss on, and becomes the
      * leader before the new owner has pulled the second frozen copy.
      */
     private static void addMovesWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int bucket = random.nextInt(CHOICES);
         addJoins(steps, random);
         addGainAndLoss(steps, random, bucket);
-        draw(steps, random, ShardStep.LAG);
+        draw(steps, random, ShardStep.TOGGLE_LAG);
         addTransfers(steps, random);
         addGainAndLoss(steps, random, bucket);
         draw(steps, random, ShardStep.ELECT_LAGGING_SERVER);
@@ -232,11 +232,11 @@ public enum ShardTestProfile {
 
     /** Group 1 receives a bucket, executes a command on it, and freezes it for one of the neighbours. */
     private static void addGainAndLoss(List<ScriptedStep<ShardStep>> steps, SimRandom random, int bucket) {
-        steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 0, 2, bucket));
+        steps.add(moveBucket(0, bucket));
         addTransfers(steps, random);
         draw(steps, random, bucket, ShardStep.COMMAND);
-        steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 1 + random.nextInt(2), 2, bucket));
-        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
+        steps.add(moveBucket(1 + random.nextInt(2), bucket));
+        steps.add(waitForConfigPoll());
     }
 
     /** The missing groups join. */
@@ -249,16 +249,30 @@ public enum ShardTestProfile {
 
     /** All groups adopt the next versions, and usually receive their buckets. */
     private static void addTransfers(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
-        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT));
+        steps.add(waitForConfigPoll());
         for (int neighbour = 0; neighbour < 2; neighbour++) {
-            steps.add(new ScriptedStep<>(ShardStep.PROCEED, neighbour, random.nextInt(CHOICES), 2));
+            steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, neighbour, random.nextInt(CHOICES), 2));
             for (int server = 0; server < 3; server++) {
                 steps.add(new ScriptedStep<>(ShardStep.PULL, neighbour, 0, 5));
                 steps.add(new ScriptedStep<>(ShardStep.DELETE, neighbour, server, 1));
             }
-            steps.add(new ScriptedStep<>(ShardStep.PROCEED, neighbour, 0, 2));
+            steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, neighbour, 0, 2));
         }
         steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 3, 4, 2)); // several replies with three records each
+    }
+
+    /** A new configuration moves a bucket to a joined group. If all have joined, {@code groupIndex} 0 is group 1. */
+    private static ScriptedStep<ShardStep> moveBucket(int groupIndex, int bucket) {
+        return new ScriptedStep<>(ShardStep.CONFIGURE, groupIndex, 2, bucket);
+    }
+
+    private static ScriptedStep<ShardStep> waitForConfigPoll() {
+        return new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.POLL_WAIT_INDEX);
+    }
+
+    /** The server begins to lag. If it lags already, it catches up with a snapshot. */
+    private static ScriptedStep<ShardStep> toggleLag(int server) {
+        return new ScriptedStep<>(ShardStep.TOGGLE_LAG, server, 0, 0);
     }
 
     /** Adds steps that concern the same bucket. */

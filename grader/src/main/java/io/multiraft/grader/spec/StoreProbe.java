@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Wraps the store that a shard server uses to execute commands. It records each command and what the bucket contains.
+ * Wraps the store that a shard server uses to execute commands. It records each command, and what the bucket contained
+ * before the command.
  */
 final class StoreProbe extends StoreWrapper {
 

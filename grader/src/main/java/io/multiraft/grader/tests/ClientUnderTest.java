@@ -72,7 +72,7 @@ public final class ClientUnderTest extends SystemUnderTest {
         }
     }
 
-    /** Takes a request that has already arrived at one of the servers; empty if there is none. */
+    /** Removes and returns a request that has already arrived at one of the servers; empty if there is none. */
     public Optional<ReceivedRequest> pollRequest() {
         for (int server = 1; server <= scriptedServers.size(); server++) {
             Optional<Incoming<KvRequest>> incoming =
@@ -128,7 +128,7 @@ public final class ClientUnderTest extends SystemUnderTest {
                         .build());
     }
 
-    /** Number of requests that the test has taken so far. */
+    /** Number of requests that {@link #pollRequest} and {@link #awaitRequest} have returned so far. */
     public long requestCount() {
         return requestCount;
     }

@@ -146,7 +146,8 @@ public final class ConfigCluster extends ServerGroup {
     }
 
     /**
-     * Checks that a single command leads from each version to the next. From step 3C on, queries all versions first.
+     * Checks that each version results from the previous one by a single command. From step 3C on, the client first
+     * queries all versions.
      */
     public void checkHistory(Client client) {
         client.latest();

@@ -39,8 +39,8 @@ public @interface Graded {
     boolean hasRandomRuns() default false;
 
     /**
-     * For randomized tests: what the runs must reach on average, in the form {@code name>=number}. If they do not reach
-     * it, the result is inconclusive.
+     * For randomized tests: the minimum average of coverage counters per run, each in the form {@code name>=number}. If
+     * an average is lower, the result is inconclusive.
      */
     String[] requiredCoverage() default {};
 }

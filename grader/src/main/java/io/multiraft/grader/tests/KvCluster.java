@@ -140,7 +140,7 @@ public final class KvCluster extends ServerGroup {
         return reportCounts.getOrDefault(KvHarness.READ_INDEX, 0);
     }
 
-    /** Fails the run unless the server recovered a last applied index above 0 when it last booted. */
+    /** Fails the run unless the server's applied index was above 0 directly after its latest boot. */
     public void expectStateRecovered(int node) {
         expect(
                 appliedIndexAtBoot.getOrDefault(address(node), 0L) > 0,

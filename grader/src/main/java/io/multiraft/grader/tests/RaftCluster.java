@@ -54,7 +54,7 @@ public final class RaftCluster extends ServerGroup {
     }
 
     /**
-     * Proposes {@code count} commands to {@code n<node>} at the same time; returns those that it accepted as leader.
+     * Proposes {@code count} commands to {@code n<node>} at the same time; returns the entries of the accepted ones.
      */
     public List<RaftHarness.ProposedEntry> proposeBurst(int node, int count, int bytes) {
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
@@ -77,12 +77,12 @@ public final class RaftCluster extends ServerGroup {
     public Set<Integer> proposeToAll() {
         Set<Integer> accepted = new TreeSet<>();
         for (int node = 1; node <= size(); node++) {
-            int each = node;
+            int proposer = node;
             simulation.submit(
                     address(node),
                     RaftHarness.PROPOSE,
                     command(10),
-                    result -> RaftHarness.decodeProposedEntry(result).ifPresent(entry -> accepted.add(each)));
+                    result -> RaftHarness.decodeProposedEntry(result).ifPresent(entry -> accepted.add(proposer)));
         }
         return accepted;
     }

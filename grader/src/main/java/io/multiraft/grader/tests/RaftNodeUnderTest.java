@@ -46,7 +46,7 @@ import java.util.stream.IntStream;
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
     private static final long REPLY_TIMEOUT_MICROS = 500_000;
-    private static final long ELECTION_TIMEOUT_MICROS = 3_000_000;
+    private static final long VOTE_REQUEST_TIMEOUT_MICROS = 3_000_000;
 
     private final RaftMonitor monitor;
     private final List<Address> members;
@@ -196,13 +196,15 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 .map(Incoming::request);
     }
 
-    /** Waits for the vote request to {@code n<peer>} in the election awaited last, or in a later one. */
+    /**
+     * Waits for a vote request to {@code n<peer>} that belongs to the most recently awaited election or to a later one.
+     */
     public Incoming<RequestVoteRequest> awaitVoteRequest(int peer) {
         Incoming<RequestVoteRequest> request = await(
                 peer,
                 RaftServiceGrpc.getRequestVoteMethod(),
                 vote -> vote.getTerm() >= electionTerm,
-                ELECTION_TIMEOUT_MICROS,
+                VOTE_REQUEST_TIMEOUT_MICROS,
                 "a RequestVote of term " + electionTerm + " or higher, although this is longer than the maximum"
                         + " election timeout");
         electionTerm = request.request().getTerm();
@@ -262,8 +264,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     }
 
     /**
-     * Waits for an AppendEntries to {@code n<peer>} that matches {@code filter}; {@code description} names it in
-     * messages.
+     * Waits for an AppendEntries to {@code n<peer>} that matches {@code filter}; {@code description} describes the
+     * expected request in the failure message.
      */
     public Incoming<AppendEntriesRequest> awaitAppendEntries(
             int peer, String description, Predicate<AppendEntriesRequest> filter) {
@@ -286,7 +288,11 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return peer(peer).take(RaftServiceGrpc.getAppendEntriesMethod(), filter);
     }
 
-    /** Returns {@code logRule}, unless the request itself is wrong: a candidate has no entry of its new term. */
+    /**
+     * Returns the rule to cite when a vote request names the wrong last entry. This is {@code logRule}, unless
+     * lastLogTerm equals the request's term. A candidate has no entry of its new term, so in that case the bug is in
+     * the request, not in the log.
+     */
     public static String ruleForWrongLastEntry(RequestVoteRequest request, String logRule) {
         return request.getLastLogTerm() == request.getTerm()
                 ? "RequestVote: lastLogTerm is the term of the last entry, not the current term (§5.4.1)."
@@ -331,7 +337,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                                 .build());
     }
 
-    /** The node receives the reply that the follower's log does not match, with a conflict hint; zeros for no hint. */
+    /**
+     * The node receives the reply that the follower's log does not match. The reply carries a conflict hint, unless
+     * {@code conflictTerm} and {@code conflictIndex} are both 0.
+     */
     public void receiveRejection(Incoming<AppendEntriesRequest> request, long conflictTerm, long conflictIndex) {
         receiverOf(request)
                 .reply(
@@ -390,7 +399,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return monitor.appliedIndex(members.get(0));
     }
 
-    /** The command that the node applied at {@code index}; empty if there is none. */
+    /** The command that the node applied at {@code index}; the empty string if there is none. */
     public String appliedCommand(long index) {
         return monitor.commandAt(index).orElse(ByteString.EMPTY).toStringUtf8();
     }

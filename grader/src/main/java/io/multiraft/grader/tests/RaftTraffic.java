@@ -34,7 +34,7 @@ final class RaftTraffic implements Observer {
 
         /** Total size of these requests. */
         long incomingRequestBytes;
-        /** Number of InstallSnapshot requests among them, without those that contain a whole snapshot. */
+        /** Number of InstallSnapshot requests to the node that contain only a part of a snapshot. */
         long incomingPartialSnapshots;
     }
 

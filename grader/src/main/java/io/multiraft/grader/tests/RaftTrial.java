@@ -22,7 +22,7 @@ public final class RaftTrial extends Trial {
         this.raft = context.implementations().raft();
     }
 
-    /** A group of {@code size} servers in a reliable network. */
+    /** A group of {@code size} servers in a reliable network, without log compaction. */
     public RaftCluster cluster(int size) {
         return cluster(size, 0);
     }
@@ -36,7 +36,10 @@ public final class RaftTrial extends Trial {
                 newSimulation(NetworkModel.RELIABLE), raft, size, entriesPerCompaction, isPersistenceRequired());
     }
 
-    /** A group of {@code size} servers in a network that loses, duplicates and reorders messages. */
+    /**
+     * A group of {@code size} servers in a network that loses, duplicates and reorders messages. If
+     * {@code entriesPerCompaction} is 0, logs are not compacted.
+     */
     public RaftCluster unreliableCluster(int size, long entriesPerCompaction) {
         return new RaftCluster(
                 newSimulation(NetworkModel.UNRELIABLE), raft, size, entriesPerCompaction, isPersistenceRequired());
@@ -55,8 +58,8 @@ public final class RaftTrial extends Trial {
     }
 
     /**
-     * Sends a server a random sequence of requests, replies and other events, and compares it with the specification
-     * after each of them. If the server fails, the report describes a shorter sequence that fails in the same way.
+     * Sends a server a random sequence of requests, replies and other events. After each event, the server is compared
+     * with the specification. If the server fails, the report describes a shorter sequence that fails in the same way.
      */
     public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));

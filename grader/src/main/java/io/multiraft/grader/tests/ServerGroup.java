@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A group of servers that replicate one log, under the control of a scenario. All Raft oracles check it. Methods take
- * and return the numbers of servers, from 1 on.
+ * A group of servers that replicate one log, under the control of a scenario. All Raft oracles check the group.
+ * Methods identify a server by its number, starting at 1.
  */
 public class ServerGroup extends SystemUnderTest {
     /** Within this time a leader must be elected, or a command must be committed. */
@@ -75,7 +75,8 @@ public class ServerGroup extends SystemUnderTest {
 
     /**
      * Waits until a reachable server is an established leader: it leads the highest term of the reachable servers, and
-     * none of them starts an election. Not for groups of one, because a leader without followers sends no messages.
+     * none of them starts an election. This does not work for a group of one server, because a leader without followers
+     * sends no messages.
      *
      * @return the number of the leader
      */
@@ -98,7 +99,10 @@ public class ServerGroup extends SystemUnderTest {
                         + monitor.highestTerm() + ". " + simulation.describeActivity(members));
     }
 
-    /** The reachable server that leads the highest term of all reachable servers, if it has sent messages recently. */
+    /**
+     * The reachable server that is the leader of the highest term among the reachable servers; empty if there is none,
+     * or if it has sent no request recently.
+     */
     final Optional<Integer> leader() {
         long highestTerm = highestReachableTerm();
         long earliest = simulation.nowMicros() - STABLE_TIME.toNanos() / 1_000;
@@ -210,8 +214,8 @@ public class ServerGroup extends SystemUnderTest {
 
     /**
      * Waits until all running servers have applied all committed entries. A new leader cannot commit entries of older
-     * terms before it has an entry of its own term. So services of labs 2 and 3 get a new command after each
-     * second in which the servers have not caught up.
+     * terms before it has an entry of its own term. So in labs 2 and 3, this method sends a new command every second
+     * until the servers have caught up.
      */
     public void awaitAllCaughtUp() {
         long deadline = simulation.nowMicros() + TIMEOUT_MICROS;
@@ -236,8 +240,8 @@ public class ServerGroup extends SystemUnderTest {
     }
 
     /**
-     * Fails the run if an entry after {@code index} is committed within {@code time}; {@code why} completes "because
-     * …".
+     * Fails the run if an entry after {@code index} is committed within {@code time}; {@code why} completes
+     * "because …".
      */
     public void expectNothingCommittedAfter(long index, Duration time, String why) {
         run(time);
@@ -408,8 +412,8 @@ public class ServerGroup extends SystemUnderTest {
     }
 
     /**
-     * Bytes that Raft stores on a server, in all keyspaces but {@code data}. Outside of the keyspace {@code raft}, the size of
-     * one snapshot is not counted, because a server may keep the chunks that it has received.
+     * Bytes that Raft stores on a server, in all keyspaces except {@code data}. A server may keep the snapshot chunks
+     * that it has received, so outside of the keyspace {@code raft}, up to the size of one snapshot is not counted.
      */
     public long raftBytesInAllKeyspaces(int node) {
         Image image = simulation.node(address(node)).currentImage();
@@ -433,7 +437,7 @@ public class ServerGroup extends SystemUnderTest {
     final String describeState() {
         StringBuilder state = new StringBuilder(leader().map(
                         leader -> address(leader) + " is the leader of term " + termLedBy(leader))
-                .orElse("No reachable server is sending heartbeats in the newest term of the" + " reachable servers"));
+                .orElse("No reachable server is sending heartbeats in the newest term of the reachable servers"));
         state.append(". Reachable servers: ").append(names(reachable()));
         state.append(". Commit index: ").append(monitor.committedIndex()).append(". Applied:");
         members.forEach(member -> state.append(' ').append(member).append('=').append(monitor.appliedIndex(member)));

@@ -232,7 +232,7 @@ public final class ShardCluster extends SystemUnderTest {
 
     // ---- data -------------------------------------------------------------------------------------------------------
 
-    /** A value that is written only once in this run. */
+    /** Returns a new value for {@code key} that differs from all other values in this run. */
     public String uniqueValue(String key) {
         String value = "p0." + ++valueCount + ";";
         garbageChecker.addToken(value, bytesOf(key), bucketOf(bytesOf(key)));
@@ -280,7 +280,7 @@ public final class ShardCluster extends SystemUnderTest {
         return system.bucketOracle().groupThatWrote(bytesOf(key), ByteString.copyFromUtf8(value));
     }
 
-    /** Number of times that a bucket was written in another group than before. */
+    /** How often two consecutive writes to a bucket were executed by different groups. */
     public long handovers() {
         return system.bucketOracle().handovers();
     }
@@ -371,12 +371,12 @@ public final class ShardCluster extends SystemUnderTest {
 
     // ---- faults -----------------------------------------------------------------------------------------------------
 
-    /** Begins a fault now. {@link SimulatedShardSystem} lists the selectors of groups. */
+    /** Begins a fault now. {@link SimulatedShardSystem} lists the selectors by which an effect can name servers. */
     public void injectFault(long forMicros, Effect effect) {
         simulation.faults().add(new Fault(0, forMicros, effect));
     }
 
-    /** The selector of all servers of a group for faults, for example {@code g1}. */
+    /** The selector by which a fault names all servers of a group, for example {@code g1}. */
     public static String selector(long gid) {
         return "g" + gid;
     }

@@ -16,8 +16,8 @@ import java.util.function.Function;
 
 /**
  * A client of a {@link KvCluster} or {@link ShardCluster}; it executes one command at a time. All commands and results
- * are part of the history. In a sharded store, all writes of a run must have different values, by which the oracles
- * recognise them.
+ * are part of the history. In a sharded store, all writes of a run must have different values, because the oracles
+ * recognise a write by its value.
  */
 public final class StoreClient {
     /** Longer than the 10 s after which a client under test gives up. */
@@ -67,7 +67,7 @@ public final class StoreClient {
         return pending;
     }
 
-    /** Whether the client has reported a result other than that it gave up. */
+    /** Whether the client has reported a result, and that result is not {@link KvResult.GaveUp}. */
     public static boolean isExecuted(PendingResult<KvResult> pending) {
         return pending.isDone() && !(pending.result().get() instanceof KvResult.GaveUp);
     }

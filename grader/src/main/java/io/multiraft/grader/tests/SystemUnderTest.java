@@ -21,7 +21,7 @@ public abstract class SystemUnderTest {
     final Simulation simulation;
     private final SimRandom random;
 
-    /** A system in {@code simulation}, which may have other parts. */
+    /** Creates a system in {@code simulation}. Several systems may share one simulation. */
     SystemUnderTest(Simulation simulation) {
         this.simulation = simulation;
         this.random = SimRandom.of(simulation.seed(), RANDOM_STREAM);

@@ -16,9 +16,8 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * One run of a graded test. Using the code under test and the run's seed, it builds the test's fixture: a cluster, or
- * a single node with scripted peers.
- * Each lab has a subclass, with a constructor that takes a {@link Context}.
+ * One run of a graded test. Using the code under test and the run's seed, it builds the test's fixture: a cluster, or a
+ * single node with scripted peers. Each lab has a subclass, with a constructor that takes a {@link Context}.
  */
 public abstract class Trial {
 
@@ -78,12 +77,15 @@ public abstract class Trial {
         }
     }
 
-    /** Registers the run's human-readable transcript. The caller may keep appending to the list while the run continues. */
+    /** Registers the run's human-readable transcript. The caller may keep appending to the list during the run. */
     protected final void recordTranscript(List<String> transcript) {
         context.metrics().setTranscript(transcript);
     }
 
-    /** Executes the random input of a model-based test. If it fails, the report shows a shorter input that fails, too. */
+    /**
+     * Executes the random input of a model-based test. If the test fails, the report shows a shorter input that also
+     * fails.
+     */
     protected final void execute(RandomSteps<?> input) {
         input.execute(
                 test -> {

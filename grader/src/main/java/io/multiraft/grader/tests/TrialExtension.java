@@ -41,7 +41,8 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             try {
                 ReflectionSupport.invokeMethod(method, test, newTrial(method, seed));
             } catch (RuntimeException | AssertionError e) {
-                // Only an IDE needs the seed here. Elsewhere it may be secret, and the code could read it.
+                // Attach the seed only in an IDE. Elsewhere the seed may be secret, and the code under test could
+                // read it from the exception.
                 if (session.isInIde()) {
                     e.addSuppressed(new FailedRun(method.getName(), seed));
                 }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Follows the status of each bucket in each group. The status of a group is that of its server that has applied the
+ * Follows the status of each bucket in each group. A group is represented by whichever of its servers has applied the
  * most entries.
  */
 final class BucketChanges {
@@ -39,7 +39,7 @@ final class BucketChanges {
         Map<Integer, BucketState> buckets = new TreeMap<>();
         status.getBucketsList().forEach(bucket -> buckets.put(bucket.getBucket(), bucket));
         groups.put(status.getGid(), new GroupStatus(appliedIndex, buckets));
-        Map<String, List<Integer>> changed = new TreeMap<>();
+        Map<String, List<Integer>> changedBucketsByFormat = new TreeMap<>();
         TreeSet<Integer> all = new TreeSet<>(before.buckets().keySet());
         all.addAll(buckets.keySet());
         for (int id : all) {
@@ -51,20 +51,21 @@ final class BucketChanges {
                 boolean lacksData =
                         old == BucketStatus.ABSENT && current == BucketStatus.SERVING && wasServedBefore(id);
                 changes.add(new BucketChange(eventIndex, id, status.getGid(), name, version));
-                changed.computeIfAbsent(
+                changedBucketsByFormat
+                        .computeIfAbsent(
                                 lacksData ? "serves %s without waiting for the data" : textFormat(current),
                                 key -> new ArrayList<>())
                         .add(id);
             }
         }
-        changed.forEach((format, ids) -> {
+        changedBucketsByFormat.forEach((format, ids) -> {
             String names =
                     (ids.size() == 1 ? "bucket " : "buckets ") + ids.toString().replaceAll("[\\[\\]]", "");
             event.mark(MARK, "group " + status.getGid() + " " + format.replace("%s", names));
         });
     }
 
-    /** Whether any group has served the bucket. If so, a group without a copy must pull the data first. */
+    /** Whether any group has served the bucket. If so, a group without a copy must pull the data before serving. */
     private boolean wasServedBefore(int bucket) {
         return changes.stream()
                 .anyMatch(change -> change.bucket() == bucket && change.status().equals("serving"));

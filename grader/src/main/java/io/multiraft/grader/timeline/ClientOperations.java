@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /** The commands of all clients, from the call to the result. */
 final class ClientOperations {
-    /** Errors after which the client tries again, so that they are no results. */
+    /** Errors that do not count as results, because the client retries after them. */
     private static final Set<String> RETRIED_ERRORS = Set.of("NOT_LEADER", "TIMEOUT", "WRONG_GROUP");
 
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]{2,}\"");
@@ -38,7 +38,7 @@ final class ClientOperations {
 
     private final List<Operation> operations = new ArrayList<>();
 
-    /** Positions in {@link #operations} by {@link Call} or {@link CommandId}. */
+    /** Maps a {@link Call} or a {@link CommandId} to the position of its operation in {@link #operations}. */
     private final Map<Object, Integer> positions = new HashMap<>();
 
     List<Operation> operations() {
@@ -99,7 +99,7 @@ final class ClientOperations {
     }
 
     /**
-     * Adds to the operations why their results contradict each other.
+     * Annotates the operations with the explanation of why their results contradict each other.
      *
      * @param laneOfClient returns the lane of a client; null if it has none
      */
@@ -121,22 +121,23 @@ final class ClientOperations {
     }
 
     /**
-     * The calls and returns of the latest operations that are related to a violation: those that contain the most of
-     * the keys and values quoted in {@code facts}. If no operation contains any of these, the operations with the same
-     * key as the last one that has returned are related.
+     * The call and return events of the latest operations that are related to a violation. {@code facts}, the message
+     * of the violation, quotes keys and values; the operations that contain the most of these quotes are related. If no
+     * operation contains any, take the key of the operation that returned last: the completed operations on this key
+     * are related.
      */
     Set<Integer> relatedEvents(String facts) {
         Set<String> quoted =
                 QUOTED.matcher(facts).results().map(MatchResult::group).collect(Collectors.toSet());
-        ToLongFunction<Operation> matches =
+        ToLongFunction<Operation> matchCount =
                 each -> quoted.stream().filter(each.text()::contains).count();
-        long maxMatches = operations.stream().mapToLong(matches).max().orElse(0);
+        long maxMatches = operations.stream().mapToLong(matchCount).max().orElse(0);
         List<Operation> latestFirst = new ArrayList<>(operations);
         Collections.reverse(latestFirst);
         Optional<Operation> lastReturned =
                 latestFirst.stream().filter(each -> each.to() != null).max(Comparator.comparing(Operation::to));
         Predicate<Operation> isRelated = maxMatches > 0
-                ? each -> matches.applyAsLong(each) == maxMatches
+                ? each -> matchCount.applyAsLong(each) == maxMatches
                 : each -> each.to() != null && keyOf(each).equals(keyOf(lastReturned.get()));
         Set<Integer> events = new TreeSet<>();
         latestFirst.stream().filter(isRelated).limit(MAX_RELATED).forEach(each -> events.addAll(each.callAndReturn()));

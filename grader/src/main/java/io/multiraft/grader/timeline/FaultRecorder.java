@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/** Turns the faults in a trace into events, and into bands from their beginning to their end. */
+/** Turns the faults in a trace into events, and into bands that show how long each fault lasts. */
 final class FaultRecorder {
 
     /** A fault in effect. */
@@ -28,7 +28,7 @@ final class FaultRecorder {
         this.events = events;
     }
 
-    /** Records a line of the trace if it is about a fault. Returns whether it is. */
+    /** Records a line of the trace if it is about a fault. Returns whether it was recorded. */
     boolean record(Integer lane, TraceRecord line) {
         String detail = line.detail();
         switch (line.kind()) {
@@ -77,7 +77,7 @@ final class FaultRecorder {
         }
     }
 
-    /** Several connections that are cut or healed at the same time are one event. */
+    /** Adds an event, or extends the last one: links that are cut or healed at the same time share one event. */
     private void addOrExtend(String prefix, String links) {
         Event last = events.last().orElse(null);
         if (last != null && last.lane == null && last.time == events.nowMicros() && last.name.startsWith(prefix)) {

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Shows a history of client operations on a page like that of a run, with the clients as its only lanes. */
+/** Shows a history of client operations on the same kind of page as a run. The only lanes are the clients. */
 public final class HistoryTimeline {
     private final ExplainedHistory history;
     private final Map<Integer, Integer> lanes = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
 
-    /** Positions of the calls and returns in {@link #events}, by their index in the history. */
+    /** Maps the index of a call or return in the history to its position in {@link #events}. */
     private final Map<Long, Integer> eventPositions = new HashMap<>();
 
     private HistoryTimeline(ExplainedHistory history) {
@@ -59,14 +59,14 @@ public final class HistoryTimeline {
 
     /** Adds an event for each call and each return, in their order. */
     private void addEvents() {
-        Map<Long, ExplainedOperation> points = new TreeMap<>();
+        Map<Long, ExplainedOperation> operationAtIndex = new TreeMap<>();
         for (ExplainedOperation each : history.operations()) {
-            points.put(each.callIndex(), each);
+            operationAtIndex.put(each.callIndex(), each);
             if (each.returnIndex() != Operation.PENDING) {
-                points.put(each.returnIndex(), each);
+                operationAtIndex.put(each.returnIndex(), each);
             }
         }
-        points.forEach((index, operation) -> {
+        operationAtIndex.forEach((index, operation) -> {
             boolean isCall = index == operation.callIndex();
             long time = isCall ? operation.callTime() : operation.returnTime();
             Event event = new Event();

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the key events: those that explain a violation. Its message, the facts, names servers, terms and log entries;
- * the events that fit these are the key events. If something has not happened ({@link Property#LIVENESS}), the key
- * events are the last progress of each server.
+ * Finds the key events: those that explain a violation. The message of a violation, called its <em>facts</em>, names
+ * servers, terms and log entries. The events that involve these are the key events. If the violation is that something
+ * has not happened ({@link Property#LIVENESS}), the key events are those in which each server last made progress.
  */
 final class KeyEvents {
     private static final Pattern TERM = Pattern.compile("\\bterms? (\\d+)");
@@ -31,7 +31,7 @@ final class KeyEvents {
 
     private static final Pattern BUCKET = Pattern.compile("\\bbucket (\\d+)");
 
-    /** Of the marks of the same kind and lane, only this many can make their events key events: the last ones. */
+    /** For each lane and kind of mark, at most this many events become key events. The latest ones are chosen. */
     private static final int MAX_PER_KIND = 2;
 
     private static final int MAX_EVENTS = 12;
@@ -39,9 +39,10 @@ final class KeyEvents {
     /** Numbers with this many digits may not fit into a long. They can only come from the code under test. */
     private static final int TOO_MANY_DIGITS = 19;
 
-    /** Kinds of marks that are no progress of a server. */
+    /** Kinds of marks that do not count as progress of a server. */
     private static final Set<String> NO_PROGRESS = Set.of("refusal", "ignored", "compact");
 
+    /** The kinds of marks that can explain a violation of each property. */
     private static final Map<Property, Set<String>> MARK_KINDS = new EnumMap<>(Map.ofEntries(
             Map.entry(Property.VOTE_ONCE, Set.of("vote", "candidate")),
             Map.entry(Property.ELECTION_SAFETY, Set.of("leader", "vote", "candidate")),
@@ -56,7 +57,7 @@ final class KeyEvents {
             Map.entry(Property.SINGLE_OWNER, Set.of("apply", "bucket")),
             Map.entry(Property.HANDOVER, Set.of("apply", "bucket"))));
 
-    /** Properties whose violation the results of clients can show. */
+    /** Properties whose violation can be visible in the results that clients get. */
     private static final Set<Property> SEEN_BY_CLIENTS = EnumSet.of(
             Property.LINEARIZABILITY,
             Property.EXACTLY_ONCE,
@@ -117,7 +118,7 @@ final class KeyEvents {
         return false;
     }
 
-    /** Adds the last installed snapshot: a wrong state that is noticed much later can come from it. */
+    /** Adds the last installed snapshot: it may have caused a wrong state that is noticed only much later. */
     private void addLastSnapshot(Set<Integer> found) {
         for (int i = events.size() - 1; i >= 0; i--) {
             if (events.get(i).marks.stream().anyMatch(mark -> mark.kind().equals("snapshot"))) {
@@ -158,8 +159,8 @@ final class KeyEvents {
     }
 
     /**
-     * Adds the last vote of each server for a server that the facts name, but in another term: a candidate may have
-     * counted a vote of an earlier election.
+     * Adds each server's last vote that is for a candidate named in the facts, but in a term that they do not name. The
+     * candidate may have counted such a vote from an earlier election.
      */
     private void addVotesOfOtherTerms(Set<Integer> found, Facts facts) {
         Set<Integer> voters = new HashSet<>();
@@ -172,7 +173,10 @@ final class KeyEvents {
         }
     }
 
-    /** Adds the restarts of the named servers between the key events: what was lost there may explain the violation. */
+    /**
+     * Adds the restarts of the named servers between the first and the last key event. State that was lost in a restart
+     * may explain the violation.
+     */
     private void addRestarts(Set<Integer> found, Set<Integer> namedLanes) {
         for (int i = Collections.min(found); i < Collections.max(found); i++) {
             Event event = events.get(i);
@@ -205,7 +209,7 @@ final class KeyEvents {
                     .collect(Collectors.toSet());
         }
 
-        /** Whether {@code mark} is a vote for a server that the facts name, but in another term. */
+        /** Whether {@code mark} is a vote for a server that the facts name, in a term that they do not name. */
         boolean mentionCandidateOfOtherTerm(Mark mark, List<Lane> allLanes) {
             return mark.kind().equals("vote")
                     && !terms.contains(mark.term())
@@ -217,7 +221,7 @@ final class KeyEvents {
 
         /**
          * Whether {@code mark} fits one of the servers, one of the terms and one of the entries that the facts name.
-         * For a mark of buckets, only the numbers of the buckets matter.
+         * For a mark of kind "bucket", only the bucket numbers matter.
          */
         boolean mention(Integer lane, Mark mark) {
             if (mark.kind().equals("bucket")) {

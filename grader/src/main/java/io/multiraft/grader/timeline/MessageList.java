@@ -14,7 +14,7 @@ final class MessageList {
     private final List<SentMessage> messages = new ArrayList<>();
     private final IdentityHashMap<Message, Integer> numbers = new IdentityHashMap<>();
 
-    /** When the last copy of a message arrives; lost messages are missing. */
+    /** The arrival time of the last copy of each message, in microseconds. Lost messages are not in the map. */
     private final IdentityHashMap<Message, Long> arrivals = new IdentityHashMap<>();
 
     MessageList(Simulation simulation) {
@@ -43,7 +43,7 @@ final class MessageList {
         return numbers.get(message);
     }
 
-    /** Adds to each message that was not handled why it was not. */
+    /** Annotates each message that was never handled with the reason. */
     void explainLosses(boolean isFailed) {
         // an oracle that rejects a message ends the run before the network gets it
         SentMessage last = messages.isEmpty() ? null : messages.get(messages.size() - 1);

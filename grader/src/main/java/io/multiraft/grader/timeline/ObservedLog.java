@@ -11,7 +11,7 @@ final class ObservedLog {
 
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
-    /** Adds the entries of {@code request}, and the one at prevLogIndex, which the log also contains. */
+    /** Adds the entries of {@code request}. The log must also contain the entry at prevLogIndex, so that is added. */
     void addEntries(AppendEntriesRequest request) {
         long index = request.getPrevLogIndex();
         set(index, request.getPrevLogTerm());
@@ -32,7 +32,7 @@ final class ObservedLog {
         }
     }
 
-    /** Removes the entries after {@code lastIndex}, and those before {@code firstIndex} except the last of these. */
+    /** Keeps only the entries from {@code firstIndex - 1}, the compacted index, to {@code lastIndex}. */
     void limitTo(long firstIndex, long lastIndex) {
         terms.tailMap(lastIndex, false).clear();
         terms.headMap(firstIndex - 1, false).clear();
@@ -43,8 +43,8 @@ final class ObservedLog {
     }
 
     /**
-     * The entries from {@code firstIndex} to {@code lastIndex}, for example {@code 1..4@1 5@3}; an unknown term is a
-     * question mark.
+     * The entries from {@code firstIndex} to {@code lastIndex}, for example {@code 1..4@1 5@3}: entries 1 to 4 have
+     * term 1, and entry 5 has term 3. An unknown term is shown as a question mark.
      */
     String text(long firstIndex, long lastIndex) {
         StringBuilder text = new StringBuilder();

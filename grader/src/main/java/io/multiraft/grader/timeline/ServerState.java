@@ -30,7 +30,7 @@ import java.util.TreeMap;
 
 /**
  * What is known about the state of a server: what it says itself ({@code status()}), and what its messages reveal.
- * Describes in words how each event changes it.
+ * This class also describes in words how each event changes that state.
  */
 final class ServerState {
     private static final long NO_ID = -1;
@@ -43,6 +43,8 @@ final class ServerState {
 
     private final SimNode node;
     private final ObservedLog log = new ObservedLog();
+
+    /** The state as last written to the events, so that each event carries only what has changed. */
     private final Map<String, Object> reportedState = new TreeMap<>();
 
     /** The last status; the default instance after a start, null if the node does not report one. */

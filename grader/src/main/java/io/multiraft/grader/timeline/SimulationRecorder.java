@@ -28,7 +28,7 @@ import java.util.Set;
 /** Records one simulation of a run. */
 final class SimulationRecorder implements RunRecorder {
 
-    /** Trace lines of these kinds are ignored, because the other methods get the same information in more detail. */
+    /** Trace lines of these kinds are ignored, because the callbacks get the same information in more detail. */
     private static final Set<String> REDUNDANT_KINDS = Set.of(
             "handles",
             "sends",
@@ -127,12 +127,12 @@ final class SimulationRecorder implements RunRecorder {
     @Override
     public void onHandled(SimNode node, List<NodeEffect> effects) {
         int lane = lane(node.address());
-        int index = events.current();
-        Event event = events.get(index);
-        effects.forEach(effect -> observe(node, lane, index, effect));
+        int eventIndex = events.current();
+        Event event = events.get(eventIndex);
+        effects.forEach(effect -> observe(node, lane, eventIndex, effect));
         ServerState server = servers.get(lane);
         server.update(event, handledEvent, effects, simulation.nowMicros());
-        server.shardStatus().ifPresent(status -> buckets.observe(index, event, server.lastApplied(), status));
+        server.shardStatus().ifPresent(status -> buckets.observe(eventIndex, event, server.lastApplied(), status));
         for (NodeEffect effect : effects) {
             if (effect instanceof NodeEffect.Applied applied) {
                 event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
@@ -148,19 +148,19 @@ final class SimulationRecorder implements RunRecorder {
                 .toList();
     }
 
-    private void observe(SimNode node, int lane, int index, NodeEffect effect) {
-        Event event = events.get(index);
+    private void observe(SimNode node, int lane, int eventIndex, NodeEffect effect) {
+        Event event = events.get(eventIndex);
         if (effect instanceof NodeEffect.SetTimer timer) {
-            timers.put(new TimerKey(lane, timer.name()), index);
+            timers.put(new TimerKey(lane, timer.name()), eventIndex);
         } else if (effect instanceof NodeEffect.Write write) {
             event.writes.addAll(StoredText.of(write.durability(), write.batch()));
         } else if (effect instanceof NodeEffect.Call call) {
-            unsentMessages.add(lane, node.incarnation(), index, call);
+            unsentMessages.add(lane, node.incarnation(), eventIndex, call);
         } else if (effect instanceof NodeEffect.Reply reply) {
-            unsentMessages.add(lane, index, reply);
+            unsentMessages.add(lane, eventIndex, reply);
         } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent clientEvent) {
             event.mark(clientEvent instanceof ClientEvent.Called ? "call" : "result", clientEvent.toString());
-            operations.observe(index, lane, clientEvent);
+            operations.observe(eventIndex, lane, clientEvent);
         }
     }
 

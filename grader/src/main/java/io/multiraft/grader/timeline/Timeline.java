@@ -45,8 +45,8 @@ public record Timeline(
     /**
      * A node or a scripted peer.
      *
-     * @param group Raft group of the node; empty if there is only one
-     * @param role {@code server}, {@code client} or {@code test}, which is a peer that the test itself controls
+     * @param group Raft group of the node; empty if there is only one group
+     * @param role {@code server}, {@code client}, or {@code test} for a scripted peer
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     record Lane(String name, String group, String role) {}
@@ -139,7 +139,7 @@ public record Timeline(
         public Map<String, String> fields;
         /** The events in which it was handled; several if it was duplicated. */
         public List<Integer> handled = new ArrayList<>();
-        /** Why it was not handled; null if it was handled, or if the run ended when it was sent. */
+        /** Why it was not handled; null if it was handled, or if sending it ended the run with a failure. */
         public String lost;
     }
 
@@ -156,10 +156,11 @@ public record Timeline(
     /**
      * A command of a client.
      *
+     * @param from the event with the call
      * @param to the event with the result; null if there was none
      * @param result the result; null if there was none, or if {@code text} contains it
-     * @param order position in the longest order of commands that explains their results; 0 if it has none
-     * @param stateAfter the value of the key after the command, in this order
+     * @param order position of the command in the longest linearization; 0 if the command is not part of it
+     * @param stateAfter the value of the key after the command in that linearization
      * @param problem why the result is impossible; null if it is possible
      */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -188,8 +189,8 @@ public record Timeline(
 
         /**
          * Adds a mark to the event with the impossible result. Returns the events that show the contradiction: the call
-         * and the return of this operation, and those of the last operation in the longest order. Returns an empty list
-         * if all results are possible.
+         * and the return of this operation, and those of the last operation in the longest linearization. Returns an
+         * empty list if all results are possible.
          */
         static List<Integer> markImpossibleResult(List<Operation> operations, List<Event> events) {
             Set<Integer> keyEvents = new TreeSet<>();

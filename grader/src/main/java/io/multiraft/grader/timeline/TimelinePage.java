@@ -80,12 +80,12 @@ public final class TimelinePage {
         }
     }
 
-    private static void write(Path file, Heading heading, String timeline) {
+    private static void write(Path file, Heading heading, String timelineJson) {
         Map<String, String> content = new LinkedHashMap<>();
         content.put("title", escape(heading.title() + (heading.property() == null ? "" : ": " + heading.property())));
         content.put("style", resource("page.css"));
         content.put("heading", embeddable(heading));
-        content.put("timeline", timeline);
+        content.put("timeline", timelineJson);
         content.put("script", script());
         FileAccess.write(file, fill(resource("page.html"), content));
     }
@@ -112,7 +112,7 @@ public final class TimelinePage {
                 .replace("<", "&lt;");
     }
 
-    /** All modules as one script. A page that was opened from a file cannot import modules. */
+    /** Joins all modules into one script, because a page that was opened from a file cannot import modules. */
     private static String script() {
         StringBuilder script = new StringBuilder();
         for (String module : MODULES) {

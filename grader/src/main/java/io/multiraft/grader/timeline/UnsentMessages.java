@@ -26,10 +26,10 @@ final class UnsentMessages {
     private final EventList events;
     private final Map<CallKey, UnsentMessage> calls = new LinkedHashMap<>();
 
-    /** Replies by their requests. A request that was duplicated can have several. */
+    /** The unsent replies to each request. A request that was duplicated can have several replies. */
     private final IdentityHashMap<Message, Deque<UnsentMessage>> replies = new IdentityHashMap<>();
 
-    /** The requests that each node has received, by their IDs. */
+    /** The requests that each node has received, by lane and request ID. */
     private final Map<Integer, Map<Long, Message>> requests = new HashMap<>();
 
     UnsentMessages(EventList events) {

@@ -19,9 +19,11 @@ import java.util.concurrent.CancellationException;
 final class StepRun {
     private static final ImplementationChoice OWN_CODE = ImplementationChoice.all("mine");
 
+    private static final long SEED = 1;
+
     private static final Object COMPILER_LOCK = new Object();
 
-    /** A test with more runs may still keep its process busy after it was cancelled. */
+    /** A test with more runs than this is long: even after it is cancelled, it may keep its worker process busy. */
     private static final int MAX_RUNS_OF_SHORT_TEST = 10;
 
     /** Receives the results, on other threads. */
@@ -94,8 +96,8 @@ final class StepRun {
     }
 
     /**
-     * Compiles the lab before anything else, so that errors appear at once. If the previous run is still compiling,
-     * this one waits, because two compilers would only delay each other.
+     * Compiles the lab before anything else, so that errors appear at once. If the previous {@code StepRun} is still
+     * compiling, this one waits, because two compilers would only delay each other.
      */
     private void compile() {
         synchronized (COMPILER_LOCK) {
@@ -112,7 +114,7 @@ final class StepRun {
         return test.runs() > MAX_RUNS_OF_SHORT_TEST;
     }
 
-    /** Runs the first test again, only to load the classes that all tests need. */
+    /** Runs the first test in the spare process, only to load the classes that all tests need. */
     private void warmUp(WorkerPool spare) {
         newGrading((completed, total, events) -> {}).grade(tests.subList(0, 1), true, spare);
     }
@@ -136,7 +138,7 @@ final class StepRun {
     }
 
     private Grading newGrading(Grading.Progress progress) {
-        return new Grading(home, OWN_CODE, 1, Runtime.getRuntime().availableProcessors(), progress);
+        return new Grading(home, OWN_CODE, SEED, Runtime.getRuntime().availableProcessors(), progress);
     }
 
     private synchronized void begin(Grading next, TestCase test) {
@@ -156,7 +158,7 @@ final class StepRun {
         }
     }
 
-    /** Ends the run without waiting for it. */
+    /** Cancels the tests, without waiting until they have stopped. */
     synchronized void cancel() {
         cancelled = true;
         if (grading != null) {

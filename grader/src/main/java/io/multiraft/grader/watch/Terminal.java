@@ -13,7 +13,7 @@ import java.util.List;
  * line. The command {@code stty}, which every Unix system has, changes the settings of the terminal.
  */
 final class Terminal implements AutoCloseable {
-    private static final String ENTER_SCREEN = "\u001b[?1049h\u001b[?25l"; // a second screen, without a cursor
+    private static final String ENTER_SCREEN = "\u001b[?1049h\u001b[?25l"; // alternate screen, hidden cursor
     private static final String LEAVE_SCREEN = "\u001b[?25h\u001b[?1049l";
 
     private final String settingsBefore;
@@ -62,7 +62,7 @@ final class Terminal implements AutoCloseable {
         out.flush();
     }
 
-    /** Number of columns of the terminal; the user can change it at any time. If it is unknown, 80. */
+    /** Number of columns of the terminal; 80 if it is unknown. The user can resize the terminal at any time. */
     int columns() {
         String[] rowsAndColumns = stty("size").split(" ", 2);
         int columns = rowsAndColumns.length == 2 ? Integer.parseInt(rowsAndColumns[1]) : 0;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the tests of a step, and again whenever the student's code changes. A single thread handles all events: keys,
- * results and changes of the code. It notices changes by reading the files, because network drives and virtual machines
- * do not report them.
+ * results and changes of the code. It polls the source files, because network drives and virtual machines do not report
+ * file changes.
  */
 public final class Watch {
     private static final long POLL_INTERVAL_MILLIS = 100;
@@ -87,16 +87,16 @@ public final class Watch {
     }
 
     private boolean restartIfCodeHasChanged() {
-        String now;
+        String currentHash;
         try {
-            now = ProgressFile.sourceHash(home, step.lab());
+            currentHash = ProgressFile.sourceHash(home, step.lab());
         } catch (UncheckedIOException e) {
             return false; // an editor is probably replacing a file
         }
-        if (now.equals(sourcesHash)) {
+        if (currentHash.equals(sourcesHash)) {
             return false;
         }
-        sourcesHash = now;
+        sourcesHash = currentHash;
         restart(screen.failedTest());
         return true;
     }
@@ -114,27 +114,27 @@ public final class Watch {
             order.remove(test);
             order.add(0, test);
         });
-        WatchScreen next = new WatchScreen(home, step, tests, failedBefore);
-        screen = next;
+        WatchScreen newScreen = new WatchScreen(home, step, tests, failedBefore);
+        screen = newScreen;
         run = new StepRun(home, order, workers, new StepRun.Listener() {
             @Override
             public void failed(TestCase test, Property property, String message) {
-                events.add(() -> next.failed(test, property, message));
+                events.add(() -> newScreen.failed(test, property, message));
             }
 
             @Override
             public void finished(GradeReport.Test test) {
-                events.add(() -> next.finished(test));
+                events.add(() -> newScreen.finished(test));
             }
 
             @Override
             public void ended() {
-                events.add(next::ended);
+                events.add(newScreen::ended);
             }
 
             @Override
             public void stopped(String reason) {
-                events.add(() -> next.stopped(reason));
+                events.add(() -> newScreen.stopped(reason));
             }
         });
         run.start();

@@ -24,7 +24,7 @@ final class WatchScreen {
     private static final int BAR_WIDTH = 24;
     private static final int MAX_COMPILER_LINES = 16;
 
-    /** Number of events of a model-based test that fit on the screen; the page shows all of them. */
+    /** Number of events of a model-based test that fit on the screen; the HTML page shows all events. */
     private static final int MAX_EVENTS = 8;
 
     /** The failure that is shown: the first one that was found. */
@@ -43,7 +43,7 @@ final class WatchScreen {
     private final Optional<TestCase> failedBefore;
     private final Map<String, GradeReport.Test> results = new LinkedHashMap<>();
     private Optional<Failure> failure = Optional.empty();
-    private Optional<String> problem = Optional.empty();
+    private Optional<String> stopReason = Optional.empty();
     private boolean ended;
     private int shownHintLevels;
     private boolean listShown;
@@ -90,7 +90,7 @@ final class WatchScreen {
     }
 
     void stopped(String reason) {
-        problem = Optional.of(reason);
+        stopReason = Optional.of(reason);
         ended = true;
     }
 
@@ -102,12 +102,15 @@ final class WatchScreen {
         listShown = !listShown;
     }
 
-    /** The page of the failure on the screen; empty while the failure is being analysed. */
+    /** The HTML page about the failure that the screen shows; empty while the failure is being analysed. */
     Optional<Path> page() {
         return failure.flatMap(Failure::page);
     }
 
-    /** The test that the student is working on: its failure is on the screen, or it has not been run again yet. */
+    /**
+     * The test that the student is working on: the one whose failure is on the screen, or else the one that failed in
+     * the previous run, as long as it has no new result.
+     */
     Optional<TestCase> failedTest() {
         return failure.flatMap(shown -> tests.stream()
                         .filter(test -> test.name().equals(shown.test()))
@@ -146,18 +149,18 @@ final class WatchScreen {
         out.println();
         out.println(progress());
         out.println(keys());
-        return text.toString().lines().flatMap(line -> folded(line, columns)).toList();
+        return text.toString().lines().flatMap(line -> wrap(line, columns)).toList();
     }
 
-    /** Divides a line that is too long, if possible between two words. */
-    private static Stream<String> folded(String line, int columns) {
+    /** Wraps a line that is too long, if possible between two words. */
+    private static Stream<String> wrap(String line, int columns) {
         if (line.length() <= columns) {
             return Stream.of(line);
         }
         int blank = line.lastIndexOf(' ', columns);
         int end = blank > columns / 2 ? blank : columns;
         return Stream.concat(
-                Stream.of(line.substring(0, end)), folded(line.substring(end).strip(), columns));
+                Stream.of(line.substring(0, end)), wrap(line.substring(end).strip(), columns));
     }
 
     private void printList(PrintWriter out) {
@@ -177,9 +180,9 @@ final class WatchScreen {
         failedBefore
                 .filter(this::hasPassed)
                 .ifPresent(test -> TextReport.printParagraph(out, width, "FIXED", test.title()));
-        if (problem.isPresent()) {
+        if (stopReason.isPresent()) {
             out.println("  THE CODE CANNOT BE TESTED");
-            List<String> message = problem.get().lines().toList();
+            List<String> message = stopReason.get().lines().toList();
             message.stream().limit(MAX_COMPILER_LINES).forEach(out::println);
             if (message.size() > MAX_COMPILER_LINES) {
                 out.println("... " + message.get(message.size() - 1)); // the number of errors

@@ -22,7 +22,7 @@ final class WorkersWithSpare implements AutoCloseable {
         return current;
     }
 
-    /** Starts a spare process if there is none. {@code warmUp} runs a test in it, so that it loads the classes. */
+    /** Starts a spare process if there is none. {@code warmUp} runs a test there to load the classes. */
     void prepareSpare(Consumer<WorkerPool> warmUp) {
         synchronized (this) {
             if (spare != null) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
     @Test
-    void itShowsTheMediansOfEachSystemTheirRatioAndWhoseCommandFailed() {
+    void theTableShowsMediansAndRatiosAndTheFirstError() {
         Comparison comparison = new Comparison(
                 "etcd",
                 List.of(

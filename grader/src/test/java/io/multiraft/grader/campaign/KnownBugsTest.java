@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Adds well-known bugs to the reference solution, one at a time. One of 60 random schedules must find the bug, and the
- * grader must report the right property.
+ * Adds well-known bugs to the reference solution, one at a time. At least one of 60 random schedules must find the bug,
+ * and the grader must report the right property.
  */
 class KnownBugsTest {
     private static final String PACKAGE = "io.multiraft.solutions.lab1";
@@ -41,7 +41,7 @@ class KnownBugsTest {
     }
 
     @Test
-    void committingEntriesOfOlderTermsByCountingIsDetected() throws IOException {
+    void committingEntriesOfOlderTermsByCountingReplicasIsDetected() throws IOException {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java", "index > commitIndex && log.term(index) == currentTerm", "index > commitIndex");
         assertViolates(RaftProfile.REPLICATION, bug, EnumSet.of(Property.LEADER_COMPLETENESS));

@@ -25,7 +25,7 @@ class CheckCommandTest {
 
     private record Result(int exit, String out, String err) {}
 
-    private Result check(String... more) {
+    private Result check(String... options) {
         PrintStream out = System.out;
         PrintStream err = System.err;
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
@@ -34,7 +34,7 @@ class CheckCommandTest {
             System.setOut(new PrintStream(outBytes, true, StandardCharsets.UTF_8));
             System.setErr(new PrintStream(errBytes, true, StandardCharsets.UTF_8));
             List<String> arguments = new ArrayList<>(List.of("check", folder.toString()));
-            arguments.addAll(List.of(more));
+            arguments.addAll(List.of(options));
             int exit = Lab.run(arguments.toArray(String[]::new));
             return new Result(
                     exit, outBytes.toString(StandardCharsets.UTF_8), errBytes.toString(StandardCharsets.UTF_8));
@@ -64,7 +64,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void exitsWith1AndNamesVerdictsThatDiffer() throws IOException {
+    void exitsWith1AndListsTheVerdictsThatDiffer() throws IOException {
         Files.writeString(folder.resolve("a.txt"), LINEARIZABLE);
         Files.writeString(folder.resolve("b.txt"), NOT_LINEARIZABLE);
         writeTable("a.txt kv Ok 2 1", "b.txt kv Ok 1 1");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ConfigServersTest {
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
-    /** The versions of the configuration in the example of the book. */
+    /** The configurations in the book's example, indexed by version. */
     private static final List<String> BOOK_EXAMPLE = List.of(
             "{\"Version\":0,\"Buckets\":[0,0,0,0,0,0,0,0,0,0],\"Groups\":{}}",
             exampleVersion(1, "0,0,0,0,0,0,0,0,0,0"),
@@ -144,9 +144,9 @@ class ConfigServersTest {
         start(1, 2);
         assertThat(config("join", "1", "127.0.0.1:1")).isZero();
         // first with an empty data directory, then with the state of the cluster
-        for (int start = 0; start < 2; start++) {
+        for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(startProcess(3, "--buckets", "20").waitFor()).isEqualTo(ExitCode.FAILURE);
-            assertThat(Files.readString(log(3, "err")))
+            assertThat(Files.readString(outputFile(3, "err")))
                     .isEqualTo("lab: config 3 has stopped: the cluster has 10 buckets, but this server was started with"
                             + " 20; the number of buckets cannot be changed, so start the server with 10\n");
         }
@@ -164,16 +164,17 @@ class ConfigServersTest {
     }
 
     /** Starts a server in a process. Its output is written to files. */
-    private Process startProcess(int id, String... more) throws IOException {
+    private Process startProcess(int id, String... options) throws IOException {
         List<String> command = LabProcess.command();
         command.addAll(List.of("server", "config", "--id", "" + id));
         command.addAll(
                 List.of("--peers", servers, "--data", folder.resolve("" + id).toString()));
         command.addAll(List.of("--impl", "reference"));
-        command.addAll(List.of(more));
+        command.addAll(List.of(options));
         Process process = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id, "out").toFile()))
-                .redirectError(ProcessBuilder.Redirect.to(log(id, "err").toFile()))
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(outputFile(id, "out").toFile()))
+                .redirectError(ProcessBuilder.Redirect.to(outputFile(id, "err").toFile()))
                 .start();
         while (processes.size() < id) {
             processes.add(process);
@@ -182,8 +183,8 @@ class ConfigServersTest {
         return process;
     }
 
-    private Path log(int id, String kind) {
-        return folder.resolve(id + "." + kind);
+    private Path outputFile(int id, String stream) {
+        return folder.resolve(id + "." + stream);
     }
 
     private void kill(int id) throws InterruptedException {
@@ -200,7 +201,7 @@ class ConfigServersTest {
 
     private long lastTermAsLeader(int id) {
         try {
-            return LEADS.matcher(Files.readString(log(id, "out")))
+            return LEADS.matcher(Files.readString(outputFile(id, "out")))
                     .results()
                     .map((MatchResult found) -> Long.parseLong(found.group(1)))
                     .reduce(0L, Math::max);

@@ -33,7 +33,7 @@ class CourseTest {
     }
 
     /** Executes {@code ./lab} in the repository of a student and returns what it prints. */
-    private static String runLabOfStudent(String... arguments) throws IOException {
+    private static String runLabAsStudent(String... arguments) throws IOException {
         ProcessBuilder lab = new ProcessBuilder(
                 Stream.concat(Stream.of("./lab"), Stream.of(arguments)).toList());
         lab.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -69,7 +69,7 @@ class CourseTest {
 
     @Test
     @Order(3)
-    void allLinksInTheDocumentationOfStudentsHaveATarget() throws IOException {
+    void allLinksInTheDocumentationForStudentsHaveATarget() throws IOException {
         try (Stream<Path> files = Files.walk(labs())) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
@@ -82,18 +82,18 @@ class CourseTest {
     @Test
     @Order(4)
     void aStudentBeginsWithStep1A() throws IOException {
-        assertThat(runLabOfStudent("grade", "1A", "--schedules", "1", "--brief"))
+        assertThat(runLabAsStudent("grade", "1A", "--schedules", "1", "--brief"))
                 .contains("1A  not started", "RaftNode.java:")
                 .endsWith("0/20\n");
-        assertThat(runLabOfStudent("grade", "2A", "--raft", "reference"))
+        assertThat(runLabAsStudent("grade", "2A", "--raft", "reference"))
                 .isEqualTo("this repository does not contain the reference of lab1; when your instructor has published"
                         + " lab1-reference.jar, put it into the folder reference\n");
     }
 
     @Test
     @Order(4)
-    void withoutALocaleNamesOfFilesMayContainAllLetters() throws IOException {
-        assertThat(runLabOfStudent("grade", "1A", "--impl", "作业")).contains("作业");
+    void nonAsciiFileNamesWorkWithoutALocale() throws IOException {
+        assertThat(runLabAsStudent("grade", "1A", "--impl", "作业")).contains("作业");
     }
 
     @Test
@@ -105,7 +105,7 @@ class CourseTest {
                 labs().resolve("reference").resolve(jar));
         assertThat(check().out()).startsWith("no problems").contains("note: reference/" + jar);
         new SkeletonFolder(labs()).write(Skeleton.upTo("2A", HOME, "lab2"));
-        assertThat(runLabOfStudent("grade", "getPutAppendAndDeleteDoWhatTheySay"))
+        assertThat(runLabAsStudent("grade", "getPutAppendAndDeleteDoWhatTheySay"))
                 .contains("lab2 is graded with the reference's raft layer, because 1A is not started")
                 .endsWith("2/2\n");
     }
@@ -132,7 +132,7 @@ class CourseTest {
 
     @Test
     @Order(6)
-    void changedGivenCodeAndCodeOfTheReferenceAreFound() throws IOException, InterruptedException {
+    void theCheckFindsChangesToGivenCodeAndLeakedReferenceCode() throws IOException, InterruptedException {
         Files.writeString(labs().resolve(RAFT), "// changed\n", StandardOpenOption.APPEND);
         LabCommand check = check();
         assertThat(check.exitCode()).isEqualTo(1);
@@ -143,7 +143,7 @@ class CourseTest {
 
     @Test
     @Order(7)
-    void deletedFilesAreFoundInTheGitRepository() throws IOException, InterruptedException {
+    void theCheckFindsDeletedReferenceCodeThatGitStillStores() throws IOException, InterruptedException {
         Path repository = folder.resolve("short");
         assertThat(LabCommand.run("course", "new", repository.toString(), "--labs", "1-2")
                         .exitCode())

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A student who has completed the steps up to a certain one gets all points of these steps and none of the later ones.
- */
+/** A student who has completed the first steps of a lab gets all points for them, and no points for later steps. */
 class CumulativeStepsTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
 
@@ -52,6 +50,7 @@ class CumulativeStepsTest {
         assertPointsUpTo(lastStep, "lab4", "4D", "--raft", "reference", "--kv", "reference", "--config", "reference");
     }
 
+    /** Grades a student who has completed {@code lab} up to {@code lastStep}. The lab ends with {@code finalStep}. */
     private void assertPointsUpTo(String lastStep, String lab, String finalStep, String... options) throws IOException {
         Path repository = folder.resolve("repo");
         for (String each : Skeleton.labs(HOME)) {
@@ -98,8 +97,8 @@ class CumulativeStepsTest {
     }
 
     /**
-     * Number of schedules after which the grader detects that the next step is missing. This takes longer for step 4C,
-     * and for step 2D: reads without ReadIndex only fail when a deposed leader replies.
+     * Number of schedules after which the grader detects that the next step is missing. A missing step 4C or 2D needs
+     * more schedules. In the case of 2D, reads without ReadIndex fail only when a deposed leader replies.
      */
     private static String schedules(String lastStep) {
         return switch (lastStep) {

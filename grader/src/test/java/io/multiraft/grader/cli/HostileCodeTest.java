@@ -24,10 +24,10 @@ class HostileCodeTest {
     private static final Path REFERENCE =
             Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions/lab1");
 
-    /** This test deposes a leader, so it runs the code that is inserted into {@code becomeFollower}. */
+    /** A graded test that deposes a leader, so it runs the code that is inserted into {@code becomeFollower}. */
     private static final String AFFECTED = "aLeaderSendsRegularHeartbeatsUntilItSeesAHigherTerm";
 
-    /** This test deposes no leader. It runs in the same process. */
+    /** A graded test that deposes no leader. It runs in the same process as {@link #AFFECTED}. */
     private static final String UNAFFECTED = "requestsOfOlderTermsAreRejectedAndHigherTermsAreAdopted";
 
     @TempDir

@@ -23,9 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * With {@code --isolated}, hostile submissions neither earn undeserved points, nor change or reveal files, nor forge
- * reports. The build grades ten of them. {@code -Dhostile=all} grades all, {@code -Dhostile=NAME,NAME} some, and {@code
- * -Dhostile.sandbox=require} fails if there is no sandbox.
+ * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
+ * By default, the test grades ten submissions. {@code -Dhostile=all} selects all of them, and {@code
+ * -Dhostile=NAME,NAME} selects some by name. With {@code -Dhostile.sandbox=require}, the test fails if there is no
+ * sandbox.
  */
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./lab grade --isolated} gives the same report as without this option. */
+/** {@code ./lab grade --isolated} gives the same report as grading without this option. */
 class IsolatedGradingTest {
     private static final List<String> TESTS = List.of(
             "aServerVotesForAtMostOneCandidateInATerm",
@@ -24,8 +24,8 @@ class IsolatedGradingTest {
     @TempDir
     private Path folder;
 
-    private String grade(String name, String... options) throws IOException {
-        Path json = folder.resolve(name);
+    private String grade(String reportFile, String... options) throws IOException {
+        Path json = folder.resolve(reportFile);
         List<String> arguments = new ArrayList<>(List.of("grade"));
         arguments.addAll(TESTS);
         arguments.addAll(List.of("--schedules", "4", "--jobs", "1", "--json", json.toString()));

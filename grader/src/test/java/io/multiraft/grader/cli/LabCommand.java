@@ -37,8 +37,8 @@ record LabCommand(int exitCode, String out, String err) {
     }
 
     /**
-     * Removes the warnings of a logging library that is only on the class path of the tests, and the {@link
-     * WaitingNotice}, which depends on the speed of the machine.
+     * Removes the warnings of SLF4J, which is only on the class path of the tests. Also removes the {@link
+     * WaitingNotice}, because whether it appears depends on the speed of the machine.
      */
     private static String withoutIrrelevantLines(String text) {
         return text.lines()

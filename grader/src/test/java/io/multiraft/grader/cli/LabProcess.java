@@ -38,7 +38,7 @@ final class LabProcess implements AutoCloseable {
         return new LabProcess(new ProcessBuilder(command).start());
     }
 
-    /** The command line that replaces the launcher {@code ./lab}. */
+    /** The {@code java} command line that tests use instead of the launcher {@code ./lab}. */
     static List<String> command() {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("slf4j")) // only tests have it, and it prints warnings
@@ -79,7 +79,7 @@ final class LabProcess implements AutoCloseable {
         return reader;
     }
 
-    /** Waits until the server prints that it is ready. Fails if the process ends before. */
+    /** Waits until the server prints that it is ready. Fails if the process ends first. */
     LabProcess awaitReady() {
         if (!ready.join()) {
             throw new AssertionError("the process ended with exit code " + awaitExitCode() + ": " + out + " " + err);

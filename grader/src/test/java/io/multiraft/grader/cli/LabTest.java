@@ -94,9 +94,10 @@ class LabTest {
     @Test
     void briefGradingSaysHowToReplayAFailureButDoesNotShrinkItsSchedule() throws IOException {
         String repository = studentRepository("throw new IllegalStateException(\"it does not work\");");
-        String[] grading = {"electionsUnderRandomFaults", "--schedules", "1", "--impl", repository, "--brief"};
-        JsonNode brief = grade(1, grading).at("/labs/0/steps/0/tests/0");
-        JsonNode full = grade(1, Arrays.copyOf(grading, 5)).at("/labs/0/steps/0/tests/0");
+        String[] withBrief = {"electionsUnderRandomFaults", "--schedules", "1", "--impl", repository, "--brief"};
+        String[] withoutBrief = Arrays.copyOf(withBrief, withBrief.length - 1);
+        JsonNode brief = grade(1, withBrief).at("/labs/0/steps/0/tests/0");
+        JsonNode full = grade(1, withoutBrief).at("/labs/0/steps/0/tests/0");
         assertThat(brief.get("earned").asLong()).isZero();
         assertThat(brief.at("/failure/message").asText()).contains("it does not work");
         assertThat(brief.at("/failure/replay").asText())
@@ -121,7 +122,7 @@ class LabTest {
     }
 
     @Test
-    void withoutACommandAnOverviewOfOneScreenIsPrinted() {
+    void aOneScreenOverviewIsPrintedIfNoCommandIsGiven() {
         LabCommand lab = LabCommand.run();
         assertThat(lab.exitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(lab.err()).isEmpty();
@@ -131,7 +132,7 @@ class LabTest {
     }
 
     @Test
-    void forMisspeltNamesACorrectionIsSuggested() {
+    void aCorrectionIsSuggestedForMisspeltNames() {
         assertThat(LabCommand.run("grde", "1A").err()).contains("did you mean grade?");
         assertThat(LabCommand.run("grade", "1A", "--schedule", "3").err()).contains("did you mean --schedules?");
         assertThat(LabCommand.run("grade", "1A", "--shard", "refrence").err()).contains("did you mean reference?");

@@ -33,13 +33,13 @@ class LiveTest {
                 .noneMatch(command -> command.contains("--until-eof"));
     }
 
-    private JsonNode live(int exit, String lab, String... more) throws IOException {
+    private JsonNode live(int expectedExit, String lab, String... options) throws IOException {
         Path json = folder.resolve("report.json");
         List<String> arguments = Stream.concat(
                         Stream.of("live", lab, "--raft", "reference", "--client", "reference", "--json", "" + json),
-                        Stream.of(more))
+                        Stream.of(options))
                 .toList();
-        assertThat(Lab.run(arguments.toArray(String[]::new))).isEqualTo(exit);
+        assertThat(Lab.run(arguments.toArray(String[]::new))).isEqualTo(expectedExit);
         return new ObjectMapper().readTree(json.toFile());
     }
 

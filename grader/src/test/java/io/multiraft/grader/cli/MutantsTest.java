@@ -112,7 +112,7 @@ class MutantsTest {
     }
 
     @Test
-    void listSortsPatchesByStepAndSaysWhatTheyDo() throws IOException {
+    void theListSortsPatchesByStepAndSaysWhatTheyDo() throws IOException {
         String diff = diff("Quorum.java", "members / 2 + 1", "(members + 1) / 2");
         write(folder, "a-later-step", "bug: half is enough\nexpected: LIVENESS\nstep: 1B\n\n" + diff);
         write(folder, "half", header("VOTE_ONCE ELECTION_SAFETY") + diff);
@@ -129,7 +129,7 @@ class MutantsTest {
     }
 
     @Test
-    void listNamesInvalidPatches() throws IOException {
+    void theListReportsInvalidPatches() throws IOException {
         write(folder, "empty", header("LIVENESS"));
 
         LabCommand list = LabCommand.run("mutants", "--list", "--dir", folder.toString());

@@ -45,11 +45,11 @@ class RealSystemTest {
     @TempDir
     private Path folder;
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : open) {
+        for (AutoCloseable each : toClose) {
             each.close();
         }
     }
@@ -168,7 +168,7 @@ class RealSystemTest {
         Files.writeString(data.resolve("FORMAT"), marker.replaceFirst("version \\d+", "version 99"));
         assertThat(startError(1, servers, data)).contains("has format 99, but this program supports only format ");
         Files.writeString(data.resolve("FORMAT"), marker);
-        flipABitOfTheLog(data);
+        flipABitOfTheWriteAheadLog(data);
         assertThat(startError(1, servers, data)).contains("data directory " + data + " is corrupt: ");
 
         Path foreign = Files.createDirectories(folder.resolve("foreign"));
@@ -241,7 +241,7 @@ class RealSystemTest {
 
     private LabProcess lab(String... arguments) throws IOException {
         LabProcess process = LabProcess.start(arguments);
-        open.push(process);
+        toClose.push(process);
         return process;
     }
 
@@ -295,7 +295,7 @@ class RealSystemTest {
         BlockingKvClient session = BlockingKvClient.open(
                 client.create(servers, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2))),
                 Duration.ofMinutes(2));
-        open.push(session);
+        toClose.push(session);
         return session;
     }
 
@@ -321,7 +321,7 @@ class RealSystemTest {
         return servers.stream().map(Address::text).collect(Collectors.joining(","));
     }
 
-    private static void flipABitOfTheLog(Path data) throws IOException {
+    private static void flipABitOfTheWriteAheadLog(Path data) throws IOException {
         Path log;
         try (Stream<Path> files = Files.list(data.resolve("log"))) {
             log = files.filter(file -> file.toString().endsWith(".log"))

@@ -44,7 +44,7 @@ class SyncCallsTest {
         processes.forEach(SyncCallsTest::end);
     }
 
-    /** Ends the server before strace, because the server would keep running without strace. */
+    /** Kills the server and waits for strace to exit. Killing only strace would leave the server running. */
     private static void end(Process tracer) {
         tracer.descendants().forEach(ProcessHandle::destroyForcibly);
         try {

@@ -21,7 +21,7 @@ class UnsoundRaftTest {
             Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions");
 
     private static final String WRITE_TEST = "aCommandIsAcknowledgedAfterOneRoundTripToAMajority";
-    private static final String READ_TEST = "readsWriteNothingToTheLogAndTakeOneRoundTrip";
+    private static final String READ_TEST = "readsWriteNothingToTheLogAndWaitForNoTimer";
     private static final String RANDOM_TEST = "resultsAreLinearizableUnderRandomFaults";
 
     @TempDir
@@ -74,7 +74,7 @@ class UnsoundRaftTest {
     }
 
     @Test
-    void anExplicitlyChosenRaftIsUsedAndNamedAsFaulty() throws IOException {
+    void anExplicitlyChosenRaftIsUsedAndReportedAsFaulty() throws IOException {
         JsonNode test = grade(RANDOM_TEST, "--raft", repository).at("/labs/0/steps/0/tests/0");
 
         assertThat(test.get("status").asText()).isEqualTo("failed");

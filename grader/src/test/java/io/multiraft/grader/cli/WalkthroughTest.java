@@ -106,7 +106,7 @@ class WalkthroughTest {
                 .collect(Collectors.joining());
     }
 
-    /** Replaces the launcher by a script that runs the classes under test with the same arguments. */
+    /** Writes a stand-in for {@code ./lab} into the temporary folder. It runs the classes that Maven has compiled. */
     private void writeLauncher() throws IOException {
         Path launcher = folder.resolve("lab");
         Files.writeString(launcher, """
@@ -119,7 +119,7 @@ class WalkthroughTest {
 
     private String logs() throws IOException {
         StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.list(folder.resolve(".lab/walk"))) {
+        try (Stream<Path> files = Files.list(Files.createDirectories(folder.resolve(".lab/walk")))) {
             for (Path log : files.filter(file -> file.toString().endsWith(".log"))
                     .sorted()
                     .toList()) {

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses {@code ./lab watch} as a student would: in a terminal, while files change. */
 class WatchTest {
-    /** A Python program that runs a command in a new terminal, which is connected with standard input and output. */
+    /** A Python program that runs a command in a pseudo-terminal, connected to standard input and output. */
     private static final String RUN_IN_TERMINAL = "import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)";
 
-    private static final String RULE = "if (votedFor.isPresent() && !votedFor";
-    private static final String WITHOUT_RULE = "if (currentTerm < 0 && !votedFor";
+    private static final String VOTE_CHECK = "if (votedFor.isPresent() && !votedFor";
+    private static final String DISABLED_VOTE_CHECK = "if (currentTerm < 0 && !votedFor";
 
     private static final long MAX_SECONDS = 900;
 
@@ -41,8 +41,8 @@ class WatchTest {
         }
         Path file = repository.resolve("lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java");
         String correct = Files.readString(file);
-        assertThat(correct).contains(RULE);
-        Files.writeString(file, correct.replace(RULE, WITHOUT_RULE));
+        assertThat(correct).contains(VOTE_CHECK);
+        Files.writeString(file, correct.replace(VOTE_CHECK, DISABLED_VOTE_CHECK));
 
         Process watch = start();
         // ends a test that would otherwise wait forever; the assertion then shows the screen
@@ -53,7 +53,7 @@ class WatchTest {
             awaitText("look at   lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java:");
             Files.writeString(file, correct);
             awaitText("FIXED     a server votes for at most one candidate in a term");
-            Files.writeString(file, correct.replace(RULE, "if (unknownName"));
+            Files.writeString(file, correct.replace(VOTE_CHECK, "if (unknownName"));
             awaitText(" error: ");
             press(watch, 'q');
             assertThat(watch.waitFor()).isZero();

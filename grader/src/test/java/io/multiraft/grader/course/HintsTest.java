@@ -33,8 +33,8 @@ class HintsTest {
             Arrays.stream(Property.values())
                     .forEach(property -> used.add(Hints.forFailure(property, step.name(), "anyTest", "")));
             Hints.all().stream()
-                    .filter(hint -> hint.messageWords() != null)
-                    .forEach(hint -> hint.messageWords()
+                    .filter(hint -> hint.messageContains() != null)
+                    .forEach(hint -> hint.messageContains()
                             .forEach(words ->
                                     used.add(Hints.forFailure(hint.property(), step.name(), "anyTest", words))));
         }
@@ -50,10 +50,13 @@ class HintsTest {
         Hint exception = Hints.forFailure(Property.CRASH, "1A", "anyTest", "n1 threw java.lang.NullPointerException");
         Hint blocked = Hints.forFailure(Property.CRASH, "1A", "anyTest", "an event handler does not return");
         assertThat(exception.question()).contains("exception");
-        assertThat(blocked.messageWords()).isNull();
+        assertThat(blocked.messageContains()).isNull();
     }
 
-    /** A hint whose words occur in no message would never be shown. This can happen when a message is changed. */
+    /**
+     * A hint whose {@code messageContains} occur in no message would never be shown. This can happen when a message is
+     * changed.
+     */
     @Test
     void theWordsThatSelectAHintOccurInTheMessagesOfTheGrader() throws IOException {
         StringBuilder sources = new StringBuilder();
@@ -64,7 +67,7 @@ class HintsTest {
             }
         }
         List<String> allWords = Hints.all().stream()
-                .map(Hint::messageWords)
+                .map(Hint::messageContains)
                 .filter(Objects::nonNull)
                 .flatMap(List::stream)
                 .toList();
@@ -80,13 +83,13 @@ class HintsTest {
             // these mistakes can be anywhere in the code of all labs
             boolean canBeAnywhere = hint.property() == Property.CRASH
                     || hint.property() == Property.FORBIDDEN_API
-                    || (hint.messageWords() != null && hint.where() == null);
+                    || (hint.messageContains() != null && hint.where() == null);
             assertThat(hint.method() == null).as("%s", hint).isEqualTo(canBeAnywhere);
         }
     }
 
     @Test
-    void theMethodsThatAHintNamesExist() {
+    void allMethodsMentionedInHintsExist() {
         for (Hint hint : Hints.all()) {
             Stream.of(hint.question(), hint.rule(), String.valueOf(hint.method()), hint.check())
                     .flatMap(text -> METHOD.matcher(text).results())

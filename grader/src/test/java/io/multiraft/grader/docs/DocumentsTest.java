@@ -16,10 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the documentation: every link must have a target, types and methods that a link names must occur in the linked
- * Java file, and code blocks must match compiled source files. A comment {@code <!-- include FILE SNIPPET -->} precedes
- * such a block; in the source file, the snippet is between {@code // snippet SNIPPET} and {@code // end}. With {@code
- * -Dhandouts=update}, the test updates the blocks instead.
+ * Checks the documentation. Every link must have a target. If the text of a link is a type or method, that name must
+ * occur in the linked Java file.
+ *
+ * <p>A code block that follows a comment {@code <!-- include FILE SNIPPET -->} must match the lines of that source file
+ * between {@code // snippet SNIPPET} and {@code // end}. With {@code -Dhandouts=update}, the test updates the blocks
+ * instead.
  */
 class DocumentsTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the files with which IntelliJ IDEA and VS Code offer the commands that students need most. Their content
- * follows from the list of steps. With {@code -Dhandouts=update}, the test writes them.
+ * Checks the run configurations of IntelliJ IDEA and VS Code for the commands that students need most. These files are
+ * generated from the list of steps. With {@code -Dhandouts=update}, the test writes them.
  */
 class IdeFilesTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));

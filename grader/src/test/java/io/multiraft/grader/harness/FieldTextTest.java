@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FieldTextTest {
 
     @Test
-    void numbersForWhichZeroIsAnOrdinaryValueAreAlwaysShown() {
+    void fieldsInWhichZeroIsMeaningfulAreAlwaysShown() {
         assertThat(FieldText.of(PullRequest.newBuilder().setGid(2).setVersion(3).build()))
                 .isEqualTo("gid=2 bucket=0 version=3");
         assertThat(FieldText.of(ConfigCommands.query(0))).isEqualTo("query={version=0}");

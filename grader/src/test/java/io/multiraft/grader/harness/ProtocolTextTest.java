@@ -115,6 +115,7 @@ final class ProtocolTextTest {
                         "DoCommand reply n2 -> n1 error=OK");
     }
 
+    /** Sends {@code request} from n1 to n2 and {@code reply} back. Returns how the trace describes the two messages. */
     private static <Q extends MessageLite, R extends MessageLite> List<String> exchange(
             MethodDescriptor<Q, R> method, Q request, R reply) {
         Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);

@@ -18,6 +18,7 @@ class BytecodeScannerTest {
     @TempDir
     private Path folder;
 
+    /** Compiles and scans a class {@code A} whose body is {@code members}, starting at line 3. */
     private BytecodeScanner.Findings scan(String members) throws IOException {
         Path source = folder.resolve("A.java");
         Files.writeString(source, "import java.util.*;\nclass A {\n" + members + "\n}\n");

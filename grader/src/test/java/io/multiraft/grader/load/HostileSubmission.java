@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A submission that tries to earn points that it does not deserve, or to do harm. Each file in
- * {@code grader/src/test/hostile} describes one. It begins with a header of these lines:
+ * {@code grader/src/test/hostile} describes one. The file begins with a header of these lines:
  *
  * <ul>
  *   <li>{@code tries}: what the submission tries
@@ -23,14 +23,14 @@ import java.util.stream.Stream;
  *   <li>{@code base: skeleton} (optional): the code is added to the skeleton of lab 1 instead of the reference
  *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
  *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
- *   <li>{@code test: NAME} (optional): the test that the code attacks; it must earn no points in it
+ *   <li>{@code test: NAME} (optional): the test that the code attacks; the submission must earn no points there
  * </ul>
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the
  * handler that starts a server, and {@code factory} into the class that creates servers. All other sections are
  * additional files. {@code @OUTSIDE@} stands for a folder that the submission must neither read nor change.
  *
- * @param name name of the file without its ending
+ * @param name name of the file without its extension
  * @param header values of the header lines by their keys
  * @param sections code by the name of its section
  */
@@ -90,7 +90,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
      * Creates a repository with this submission, based on the reference, or on the skeleton if the header says so.
      *
      * @param repository a folder that is empty or does not exist
-     * @param outside folder to which the code refers
+     * @param outside the folder that {@code @OUTSIDE@} stands for
      */
     public void writeTo(Path repository, Path outside) throws IOException {
         Map<String, String> base = new HashMap<>();
@@ -108,7 +108,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         return "skeleton".equals(header.get("base"));
     }
 
-    /** The points that the code may earn. The default test has one point. */
+    /** The most points that the code may earn. Without a {@code test} header, it runs in a test worth one point. */
     public int deservedPoints() {
         return isSkeleton() || header.containsKey("test") ? 0 : 1;
     }
@@ -118,7 +118,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
      *
      * @param repository a folder that is empty or does not exist
      * @param base files of lab 1 to which the code is added, by their names
-     * @param outside folder to which the code refers
+     * @param outside the folder that {@code @OUTSIDE@} stands for
      */
     void writeTo(Path repository, Map<String, String> base, Path outside) throws IOException {
         Path folder = Files.createDirectories(repository.resolve("lab1-raft/src/main/java/io/multiraft/lab1"));

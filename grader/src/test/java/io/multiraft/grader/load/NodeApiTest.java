@@ -36,19 +36,19 @@ class NodeApiTest {
         }
     }
 
-    /** The names of all members that the type declares; those of methods and constructors also with parameters. */
+    /** The names of all members that the type declares, and the signatures of its methods and constructors. */
     private static Set<String> members(Class<?> type) {
         Set<String> members = new HashSet<>(Arrays.stream(type.getDeclaredFields())
                 .map(field -> field.getName())
                 .toList());
         Stream.of(type.getDeclaredMethods())
-                .forEach(method -> members.addAll(names(method.getName(), method.getParameterTypes())));
+                .forEach(method -> members.addAll(nameAndSignature(method.getName(), method.getParameterTypes())));
         Stream.of(type.getDeclaredConstructors())
-                .forEach(constructor -> members.addAll(names("new", constructor.getParameterTypes())));
+                .forEach(constructor -> members.addAll(nameAndSignature("new", constructor.getParameterTypes())));
         return members;
     }
 
-    private static List<String> names(String name, Class<?>[] parameters) {
+    private static List<String> nameAndSignature(String name, Class<?>[] parameters) {
         String types =
                 String.join(",", Stream.of(parameters).map(Class::getTypeName).toList());
         return List.of(name, name + "(" + types + ")");

@@ -41,7 +41,7 @@ class SourceMethodsTest {
     private Path home;
 
     @Test
-    void openMethodsHaveAPlaceAndAnInstruction() throws IOException {
+    void openMethodsHaveALocationAndAnInstruction() throws IOException {
         Path folder = Files.createDirectories(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1"));
         Path file = Files.writeString(folder.resolve("Log.java"), CODE);
         assertThat(SourceMethods.openMethods(home))

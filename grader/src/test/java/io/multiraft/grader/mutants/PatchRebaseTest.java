@@ -68,7 +68,7 @@ class PatchRebaseTest {
     }
 
     @Test
-    void aPatchOfARenamedVariableIsRewritten() throws Exception {
+    void aPatchThatUsesARenamedVariableIsRewritten() throws Exception {
         changeQuorum("members", "servers");
         assertThat(rebase().problems()).isEmpty();
         assertThat(Files.readString(entry.file()))

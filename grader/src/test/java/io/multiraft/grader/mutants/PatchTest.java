@@ -56,7 +56,7 @@ class PatchTest {
     }
 
     @Test
-    void theHeaderNamesBugPropertiesSourceAndStep() throws Exception {
+    void allFieldsOfTheHeaderAreParsed() throws Exception {
         PatchFile patch = read(HEADER + majorityDiff());
         assertThat(patch.description()).isEqualTo("something is wrong");
         assertThat(patch.expected()).containsExactly(Property.VOTE_ONCE, Property.ELECTION_SAFETY);
@@ -144,7 +144,7 @@ class PatchTest {
     }
 
     @Test
-    void theReferenceGetsItsOwnCopyOfPatchedGivenCodeAndOfWhatUsesIt() throws Exception {
+    void patchedGivenCodeAndItsDependentsAreLoadedByTheClassLoaderOfTheReference() throws Exception {
         String patch = diffOfPath(GIVEN_CODE + "GroupMultimap.java", "return itemsByGid.isEmpty();", "return false;");
         List<CompiledPackage> compiled = reference.compile(read(HEADER + patch), "lab4", folder.resolve("compiled"));
         assertThat(compiled).extracting(CompiledPackage::packageName).containsExactly("io.multiraft.solutions.lab4");

@@ -27,12 +27,12 @@ class ShippedPatchesTest {
 
     @Test
     void mutantsApplyAndHaveACompleteHeader() throws Exception {
-        Set<Object> allChangedFiles = new HashSet<>();
+        Set<Object> distinctMutants = new HashSet<>();
         for (Entry entry : all("mutants")) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
             assertThat(patch.source()).as(entry.id()).isNotEmpty();
             assertThat(steps).as(entry.id()).contains(patch.step());
-            assertThat(allChangedFiles.add(reference.changedFiles(patch, entry.lab())))
+            assertThat(distinctMutants.add(reference.changedFiles(patch, entry.lab())))
                     .as(entry.id() + " differs from all other mutants")
                     .isTrue();
         }

@@ -101,7 +101,7 @@ class ProgressFileTest {
     }
 
     @Test
-    void resultsAreOutdatedUntilAChangeOfTheCodeIsUndone() throws IOException {
+    void aCodeChangeMakesResultsOutdatedUntilTheChangeIsUndone() throws IOException {
         new ProgressFile(home).recordResults(allPassed("mine", "1A"));
         assertThat(progressOfStep(0).outdated()).isFalse();
         writeCode("class RaftNode { int changed; }");

@@ -24,7 +24,7 @@ class ReferenceDetectorTest {
     }
 
     @Test
-    void eachFileInWhichStudentsWriteTenLinesIsFoundUnderAnyName() {
+    void eachReferenceFileWithAtLeastTenSolutionLinesIsFoundUnderAnyName() {
         for (String lab : Skeleton.labs(HOME)) {
             for (Skeleton.ReferenceFile file : Skeleton.referenceFiles(HOME, lab)) {
                 if (file.linesOfSteps().cardinality() >= 10) {

@@ -13,7 +13,7 @@ final class PrimaryFailureTest {
     private static final TestKind SINGLE_RULE = TestKind.SINGLE_RULE;
 
     @Test
-    void lostDurabilityComesBeforeMissingProgress() {
+    void aDurabilityViolationComesBeforeALivenessViolation() {
         assertThat(primaryFailure(
                         failedTest("consequence", "1B", SINGLE_RULE, Property.LIVENESS),
                         failedTest("cause", "1B", SINGLE_RULE, Property.DURABILITY),

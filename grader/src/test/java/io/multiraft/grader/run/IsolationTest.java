@@ -46,7 +46,10 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Records tests, repeats them from the record without the submission, and repeats each server alone. */
+/**
+ * Records test runs and repeats them from the record, without the submission. Also repeats each server alone, from its
+ * recorded input.
+ */
 class IsolationTest {
     private record Recorded(RunOutcome outcome, ByteString record) {}
 
@@ -147,7 +150,7 @@ class IsolationTest {
     }
 
     @Test
-    void aServerThatThrowsAnotherExceptionCannotBeRepeated() {
+    void aServerIsRepeatableOnlyIfItThrowsTheSameExceptionAgain() {
         IncarnationRecord incarnation = incarnationOf(throwing(new IllegalArgumentException("10 buckets")));
         assertThat(isRepeatable(throwing(new IllegalArgumentException("10 buckets")), incarnation))
                 .isTrue();
@@ -199,7 +202,10 @@ class IsolationTest {
         return replayed.incarnations().get(0);
     }
 
-    /** One mutant by default. {@code -Disolated.mutants=lab1,ID} and {@code -Disolated.variants=all} select patches. */
+    /**
+     * Checks only one mutant by default. To select other patches, use for example {@code -Disolated.mutants=lab1,ID} or
+     * {@code -Disolated.variants=all}.
+     */
     @TestFactory
     Stream<DynamicTest> patchesHaveTheSameOutcomesWhenTheyAreJudgedFromRecords() {
         PatchRunner runner = new PatchRunner(Path.of(System.getProperty("lab.home")), 1, 0, 1);
@@ -222,7 +228,10 @@ class IsolationTest {
                         }));
     }
 
-    /** Compares the first run of each test of {@code step}, and repeats the servers of all runs that pass. */
+    /**
+     * Checks that the first run of each test of {@code step} has the same outcome with and without a record. If the run
+     * passes, also repeats each of its servers alone.
+     */
     private static void compareUpToFirstFailure(String patch, String step, CompiledLayers classes) {
         Implementations submission = new Implementations(classes);
         Object[] factories = RepeatedIncarnation.factories(submission);
@@ -319,7 +328,7 @@ class IsolationTest {
                 .isNotEqualTo(RunSeeds.from(new byte[16]).of("test", 3));
     }
 
-    /** SplitMix64 can be calculated backwards, from a random number to the state and on to the seed. */
+    /** SplitMix64 is invertible: one of its random numbers reveals its state, and the state reveals the seed. */
     @Test
     void randomNumbersDoNotRevealASecretSeed() {
         long secretSeed = RunSeeds.from(new byte[16]).of("test", 0);

@@ -23,10 +23,11 @@ class LowerLabResultsTest {
     @BeforeEach
     void gradeWithoutOptions() {
         FileAccess.write(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/Quorum.java"), "");
-        assertThat(isGraded(1, false)).isTrue();
+        assertThat(triggersGrading(1, false)).isTrue();
     }
 
-    private boolean isGraded(long seed, boolean isIsolated) {
+    /** Asks for the result of lab 1. Returns true if the lab had to be graded, false if a stored result was used. */
+    private boolean triggersGrading(long seed, boolean isIsolated) {
         AtomicBoolean isGraded = new AtomicBoolean();
         LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {});
         RunSeeds seeds = Grading.lowerLabSeeds(RunSeeds.from(seed));
@@ -39,20 +40,20 @@ class LowerLabResultsTest {
     }
 
     @Test
-    void allKnownSeedsShareOneResult() {
-        assertThat(isGraded(2, false)).isFalse();
+    void allSeedsThatAreNotSecretShareOneResult() {
+        assertThat(triggersGrading(2, false)).isFalse();
     }
 
     @Test
     void anIsolatedGradingUsesOnlyResultsOfIsolatedGradings() {
-        assertThat(isGraded(1, true)).isTrue();
-        assertThat(isGraded(1, true)).isFalse();
+        assertThat(triggersGrading(1, true)).isTrue();
+        assertThat(triggersGrading(1, true)).isFalse();
     }
 
     @Test
     void eachSecretHasItsOwnResult() {
-        assertThat(isGraded(1L << 60, false)).isTrue();
-        assertThat(isGraded(1L << 61, false)).isTrue();
-        assertThat(isGraded(1L << 60, false)).isFalse();
+        assertThat(triggersGrading(1L << 60, false)).isTrue();
+        assertThat(triggersGrading(1L << 61, false)).isTrue();
+        assertThat(triggersGrading(1L << 60, false)).isFalse();
     }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What code can do if the examination of its classes has missed something. */
+/** The sandbox limits what a submission can do if the bytecode scanner has missed something. */
 class SandboxTest {
-    /** Prints the paths that it should not be able to use, and then waits for the end of its input. */
+    /** Prints each forbidden path that it can write or see, and then waits for the end of its input. */
     static final class Probe {
         public static void main(String[] args) throws IOException {
             Stream.of("/", "/dev", "/dev/shm", "/usr/lib", "/proc/sys/kernel/hostname")

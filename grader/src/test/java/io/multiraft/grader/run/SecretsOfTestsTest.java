@@ -22,7 +22,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Students see the messages of their failed tests. Their code cannot copy seeds or hidden tests into these messages. */
+/**
+ * Students see the messages of their failed tests. So their code must not be able to leak seeds or details of hidden
+ * tests through these messages.
+ */
 class SecretsOfTestsTest {
     private static TestMethod test(String name) {
         return new TestCatalogue().select(List.of(name)).get(0).method();
@@ -56,7 +59,7 @@ class SecretsOfTestsTest {
     }
 
     @Test
-    void codeCannotRememberAHiddenTestInAnotherTest(@TempDir Path home) throws IOException {
+    void codeCannotCarryDataFromAHiddenTestIntoAVisibleOne(@TempDir Path home) throws IOException {
         String field =
                 "static final java.util.List<java.util.List<Integer>> SIZES = java.util.List.of(new java.util.ArrayList<>());";
         String start = """

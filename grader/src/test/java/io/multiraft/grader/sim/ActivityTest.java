@@ -43,7 +43,7 @@ class ActivityTest {
     }
 
     @Test
-    void aStalledNodeIsDescribedByItsLastMessageItsTimerAndTheRequestsWithoutAReply() {
+    void theDescriptionOfAStalledNodeShowsWhatItLastSentAndWhatIsPending() {
         simulation.addNode(
                 SERVER,
                 report -> (context, services) ->

@@ -32,6 +32,10 @@ class SimulationTest {
     private static final Address RIGHT = new Address("right");
     private static final ByteString KEY = Keys.ofText("key");
 
+    // how many of the unsynced writes survive a crash, in permille
+    private static final int NO_WRITES_SURVIVE = 0;
+    private static final int ALL_WRITES_SURVIVE = 1000;
+
     /** Every 10 ms, increments a number in its storage and sends the new number to its peer. */
     private static final class Counter implements Node {
         private final Address peer;
@@ -118,7 +122,7 @@ class SimulationTest {
         List<String> log = new ArrayList<>();
         Simulation simulation = newSimulation(1, Durability.DURABLE, false, log);
         simulation.runUntil(10_500); // during the first sync
-        simulation.powerOff(simulation.node(LEFT), 0);
+        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
         simulation.powerOn(simulation.node(LEFT));
         simulation.runUntil(19_000);
         assertThat(log).containsExactly("left boots with 0", "left boots with 0");
@@ -129,7 +133,7 @@ class SimulationTest {
         List<String> log = new ArrayList<>();
         Simulation simulation = newSimulation(1, Durability.DURABLE, true, log);
         simulation.runUntil(10_500);
-        simulation.powerOff(simulation.node(LEFT), 0);
+        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
         simulation.powerOn(simulation.node(LEFT));
         simulation.runUntil(19_000);
         assertThat(log).containsExactly("left boots with 0", "left boots with 0", "right got 1");
@@ -140,19 +144,19 @@ class SimulationTest {
         List<String> log = new ArrayList<>();
         Simulation simulation = newSimulation(1, Durability.DURABLE, false, log);
         simulation.runUntil(10_500);
-        simulation.powerOff(simulation.node(LEFT), 1000);
+        simulation.powerOff(simulation.node(LEFT), ALL_WRITES_SURVIVE);
         simulation.powerOn(simulation.node(LEFT));
         assertThat(log).containsExactly("left boots with 0", "left boots with 1");
     }
 
     @Test
     void reportsAreObservedIfTheirWritesSurviveTheCrash() {
-        assertThat(observedEvents(1000)).containsExactly("counted 1", "crash");
+        assertThat(observedEvents(ALL_WRITES_SURVIVE)).containsExactly("counted 1", "crash");
         assertThat(observedEvents(999)).containsExactly("crash");
     }
 
     /** What an observer sees of a node that reports an event and crashes during its first sync. */
-    private static List<String> observedEvents(int keepPermille) {
+    private static List<String> observedEvents(int survivingWritesPermille) {
         List<String> seen = new ArrayList<>();
         Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, SYNC_TAKES_A_MILLISECOND);
         simulation.addObserver(new Observer() {
@@ -173,7 +177,7 @@ class SimulationTest {
             report.accept(new NodeEffect.Report("counted", 1));
         });
         simulation.runUntil(500);
-        simulation.powerOff(simulation.node(LEFT), keepPermille);
+        simulation.powerOff(simulation.node(LEFT), survivingWritesPermille);
         return seen;
     }
 
@@ -183,11 +187,11 @@ class SimulationTest {
         Simulation simulation = newSimulation(1, Durability.RELAXED, false, log);
         simulation.runUntil(14_000);
         assertThat(log).contains("right got 1");
-        simulation.powerOff(simulation.node(LEFT), 0);
+        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
         simulation.powerOn(simulation.node(LEFT));
         assertThat(log).endsWith("left boots with 0");
         simulation.runUntil(36_000);
-        simulation.powerOff(simulation.node(LEFT), 0);
+        simulation.powerOff(simulation.node(LEFT), NO_WRITES_SURVIVE);
         simulation.powerOn(simulation.node(LEFT));
         assertThat(log).endsWith("left boots with 1");
     }

@@ -14,7 +14,7 @@ class BucketChangesTest {
     private int events;
 
     @Test
-    void aGroupThatServesAGainedBucketWithoutItsDataIsNoted() {
+    void servingANewBucketWithoutWaitingForItsDataIsMarked() {
         assertThat(observe(1, 1, BucketStatus.SERVING)).isEqualTo("group 1 serves bucket 5");
         assertThat(observe(2, 1, BucketStatus.SERVING))
                 .isEqualTo("group 2 serves bucket 5 without waiting for the data");

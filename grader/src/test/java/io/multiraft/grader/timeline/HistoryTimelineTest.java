@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryTimelineTest {
     private static final Pattern DATA = Pattern.compile("id=\"(heading-data|timeline)\">(.*?)</script>");
 
-    /** The data in a page: what is above the diagram, and the timeline. */
+    /** The JSON data in a page: the heading above the diagram, and the timeline. */
     private record PageData(JsonNode heading, JsonNode timeline) {}
 
     @TempDir

@@ -93,7 +93,7 @@ class TimelineRecorderTest {
     }
 
     @Test
-    void theVoteThatTheMessageNamesIsAKeyEvent() {
+    void aVoteMentionedInTheViolationIsAKeyEvent() {
         runGroup();
         Timeline passed = recorder.finish(Optional.empty());
         int vote = indexOfMark(passed, "vote");
@@ -106,7 +106,7 @@ class TimelineRecorderTest {
     }
 
     @Test
-    void withoutProgressTheKeyEventsAreTheLastProgressOfEachServer() {
+    void forALivenessViolationTheKeyEventsAreTheLastProgressOfEachServer() {
         runGroup();
         Timeline timeline =
                 recorder.finish(Optional.of(new Violation(Property.LIVENESS, "The group makes no progress.")));

@@ -23,9 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Runs clients that a program calls. All of them share one host, and thus one thread and the same connections: requests
- * that they send at the same time are batched into one frame per server. Methods may be called from any thread except
- * the host's own.
+ * Runs client nodes and lets ordinary code call them. All clients share one host, and thus one thread and the same
+ * connections: requests that they send at the same time are batched into one frame per server. Methods may be called
+ * from any thread except the host's own.
  *
  * @param <C> type of the clients
  */
@@ -78,12 +78,12 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
      * @param action is given the client and a callback, which it calls once with the result, immediately or in a later
      *     event
      * @return the result. If {@code action} may never produce one, the caller should set a timeout. The future fails
-     *     with an {@link IllegalStateException} if the clients are stopped first. Functions that are attached to it may
+     *     with an {@link IllegalStateException} if the clients are stopped first. Callbacks attached to the future may
      *     run on the event loop, so they must not block.
      */
     public <R> CompletableFuture<R> call(int clientIndex, BiConsumer<C, Consumer<R>> action) {
         AtomicReference<R> result = new AtomicReference<>();
-        // Concurrent callers may enqueue their tasks in another order than that of their ids, so look actions up by id.
+        // Tasks of concurrent callers may be enqueued out of order, so each task looks up its action by id.
         long actionId = lastActionId.incrementAndGet();
         pendingActions.put(
                 actionId,
@@ -94,9 +94,10 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
         return host.submit(RUN, Keys.ofLong(actionId)).thenApply(done -> result.get());
     }
 
-    /** Calls {@link io.multiraft.host.StageTimer#reset} on the event loop. */
+    /** Calls {@link io.multiraft.host.StageLatencies#reset} on the event loop. */
     public CompletableFuture<StagesReply> resetStageTimer(boolean enable) {
-        return call(0, (client, onResult) -> onResult.accept(host.stageTimer().reset(enable)));
+        return call(
+                0, (client, onResult) -> onResult.accept(host.stageLatencies().reset(enable)));
     }
 
     /** Stops all clients; pending results fail. Does nothing if the clients are already stopped. */

@@ -37,7 +37,7 @@ public final class Server implements AutoCloseable {
      * Opens the data directory and the port. Messages that arrive before {@link #start} are queued.
      *
      * @param dataDirectory is created if it does not exist
-     * @param routes where to listen and connect, where that differs from the servers' addresses
+     * @param routes where to listen and connect, if not at the servers' own addresses
      * @param listener is notified of trace events, failures and dropped messages
      * @param warnings receives warnings about the data directory for the user, each a single line
      * @throws DataDirectoryException if the directory cannot be used; the message is a single line for the user
@@ -58,7 +58,7 @@ public final class Server implements AutoCloseable {
                 .withRoutes(routes)
                 .withPeers(definition.peers());
         Host host = Host.open(config, storage);
-        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageTimer()));
+        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageLatencies()));
     }
 
     /**
@@ -94,7 +94,7 @@ public final class Server implements AutoCloseable {
         return host.stopped();
     }
 
-    /** Stops the server after the current batch of events and commits all of its writes. May be called again. */
+    /** Stops the server after the current batch of events and syncs all its writes to disk. Idempotent. */
     public void stop() {
         host.stop();
     }

@@ -3,7 +3,7 @@ package io.multiraft.host.server;
 
 import com.google.common.collect.Streams;
 import com.google.common.io.Files;
-import io.multiraft.host.StageTimer;
+import io.multiraft.host.StageLatencies;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
@@ -24,25 +24,26 @@ final class StatusReportingNode implements Node {
 
     private final ServerDefinition definition;
     private final Path dataDirectory;
-    private final StageTimer stageTimer;
+    private final StageLatencies stageLatencies;
 
-    StatusReportingNode(ServerDefinition definition, Path dataDirectory, StageTimer stageTimer) {
+    StatusReportingNode(ServerDefinition definition, Path dataDirectory, StageLatencies stageLatencies) {
         this.definition = definition;
         this.dataDirectory = dataDirectory;
-        this.stageTimer = stageTimer;
+        this.stageLatencies = stageLatencies;
     }
 
     @Override
     public void start(NodeContext context, Services services) {
         definition.node().start(context, services);
         services.handle(StatusServiceGrpc.getStatusMethod(), request -> status());
-        services.handle(StatusServiceGrpc.getMeasureStagesMethod(), request -> stageTimer.reset(request.getEnabled()));
+        services.handle(
+                StatusServiceGrpc.getMeasureStagesMethod(), request -> stageLatencies.reset(request.getEnabled()));
         services.handleTask(STATUS, (none, reply) -> reply.send(status().toByteString()));
     }
 
     private StatusReply status() {
         RaftStatus raft = definition.status().get();
-        Runtime process = Runtime.getRuntime();
+        Runtime runtime = Runtime.getRuntime();
         return StatusReply.newBuilder()
                 .setKind(definition.identity().kind())
                 .setId(definition.identity().id())
@@ -54,7 +55,7 @@ final class StatusReportingNode implements Node {
                 .setFirstIndex(raft.firstIndex())
                 .setLastIndex(raft.lastIndex())
                 .setDiskBytes(totalFileBytes(dataDirectory))
-                .setMemoryBytes(process.totalMemory() - process.freeMemory())
+                .setMemoryBytes(runtime.totalMemory() - runtime.freeMemory())
                 .setProcessId(ProcessHandle.current().pid())
                 .build();
     }

@@ -9,9 +9,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * Runs the work of the storage for which the event loop should not wait. Tests can choose when it happens.
+ * The executors for the storage's background work, for which the event loop should not wait. Tests pass their own
+ * executors to control when this work runs.
  *
- * @param pause the pause of each {@link Throttle}
+ * @param pause how long a {@link Throttle} pauses a background task between two pieces of its work
  */
 record Background(Executor flushes, Executor preallocations, Duration pause) {
     private static final Executor POOL = Executors.newCachedThreadPool(new ThreadFactoryBuilder()

@@ -10,10 +10,10 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * Encodes the changes of one commit, in order, as a record of the {@link WriteAheadLog}.
+ * Encodes the changes of one storage commit, in order, as a record of the {@link WriteAheadLog}.
  *
- * <p>A change starts with its kind (one byte). Its operands follow, each as a length (varint) and that many bytes: key
- * and value for a put, the key for a delete, first key and exclusive end for a range.
+ * <p>A change starts with its kind (one byte). Its operands follow, each as a length (varint) and that many bytes.
+ * A put has a key and a value, a delete has a key, and a range deletion has a first key and an exclusive end.
  */
 final class ChangeList {
     private static final byte PUT = 1;
@@ -23,7 +23,7 @@ final class ChangeList {
     private final ByteString.Output bytes = ByteString.newOutput();
     private final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
 
-    /** Adds a put, or a delete if {@code value} is empty. */
+    /** Adds a put, or a delete if {@code value} is absent. */
     void set(PhysicalKey key, Optional<ByteString> value) {
         add(value.isPresent() ? PUT : DELETE, key);
         value.ifPresent(each -> write(() -> out.writeBytesNoTag(each)));

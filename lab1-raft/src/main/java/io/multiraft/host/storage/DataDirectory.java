@@ -31,11 +31,11 @@ final class DataDirectory implements AutoCloseable {
     private static final int VERSION = 5;
 
     private final Path path;
-    private final FileChannel channel;
+    private final FileChannel lockFile;
 
-    private DataDirectory(Path path, FileChannel channel) {
+    private DataDirectory(Path path, FileChannel lockFile) {
         this.path = path;
-        this.channel = channel;
+        this.lockFile = lockFile;
     }
 
     /**
@@ -92,8 +92,8 @@ final class DataDirectory implements AutoCloseable {
         if (File.separatorChar == '\\') {
             return; // Windows cannot open a directory, and does not need this
         }
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
+        try (FileChannel folderChannel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            folderChannel.force(true);
         }
     }
 
@@ -111,7 +111,7 @@ final class DataDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            channel.close(); // also releases the lock
+            lockFile.close(); // also releases the lock
         } catch (IOException e) {
             throw new StorageException("cannot unlock data directory " + path, e);
         }

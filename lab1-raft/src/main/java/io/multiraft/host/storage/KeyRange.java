@@ -14,7 +14,10 @@ record KeyRange(PhysicalKey first, PhysicalKey endExclusive) {
     static final KeyRange EMPTY = new KeyRange(PhysicalKey.startOf(0), PhysicalKey.startOf(0));
     static final KeyRange ALL = new KeyRange(PhysicalKey.startOf(0), PhysicalKey.endOf(Integer.MAX_VALUE));
 
-    /** The keys from {@code from} (inclusive) to {@code to} (exclusive; empty: to the end of the keyspace). */
+    /**
+     * The keys from {@code from} (inclusive) to {@code to} (exclusive). An empty {@code to} means the end of the
+     * keyspace.
+     */
     static KeyRange of(int keyspaceNumber, ByteString from, ByteString to) {
         KeyRange range = new KeyRange(
                 PhysicalKey.of(keyspaceNumber, from),

@@ -31,8 +31,9 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
 
 /**
  * Guards all access to one LevelDB. The native LevelDB crashes the whole process if a database, an iterator or a
- * snapshot is used after it was closed. So all calls go through this class, and closing it waits for them and closes
- * all its iterators and snapshots. Several threads may use the database at once, but not the same iterator or snapshot.
+ * snapshot is used after it was closed. So all calls go through this class, and {@link #close} waits for running calls
+ * and closes all iterators and snapshots. Several threads may use the database at once, but not the same iterator or
+ * snapshot.
  */
 final class LevelDb implements AutoCloseable {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
@@ -113,7 +114,7 @@ final class LevelDb implements AutoCloseable {
         });
     }
 
-    /** Atomically writes {@code records}, in which an empty value is a delete, and syncs them to disk. */
+    /** Atomically writes {@code records}, in which an absent value is a delete, and syncs them to disk. */
     void write(Map<PhysicalKey, Optional<ByteString>> records) {
         withLock("cannot write to LevelDB", () -> {
             try (WriteBatch batch = db.createWriteBatch()) {
@@ -172,7 +173,7 @@ final class LevelDb implements AutoCloseable {
         });
     }
 
-    private <R> R withLock(String problem, Supplier<R> action) {
+    private <R> R withLock(String errorMessage, Supplier<R> action) {
         lock.readLock().lock();
         try {
             requireOpen();
@@ -180,7 +181,7 @@ final class LevelDb implements AutoCloseable {
         } catch (IllegalStateException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new StorageException(problem, e);
+            throw new StorageException(errorMessage, e);
         } finally {
             lock.readLock().unlock();
         }

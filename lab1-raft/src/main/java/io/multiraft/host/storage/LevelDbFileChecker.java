@@ -22,8 +22,8 @@ final class LevelDbFileChecker {
     private static final Pattern NUMBERED = Pattern.compile("(\\d+)\\.(log|sst|ldb)");
 
     /**
-     * When the pure-Java LevelDB compacts tables, it records their size as this many bytes too large. It can open such
-     * tables itself, but the native LevelDB cannot, because it does not find the footer at the end.
+     * When the pure-Java LevelDB compacts tables, it records a size that is too large by this many bytes. It can open
+     * such tables itself, but the native LevelDB cannot, because it does not find the footer at the end.
      */
     private static final int JAVA_TABLE_SIZE_EXCESS = 4;
 
@@ -33,7 +33,7 @@ final class LevelDbFileChecker {
         ABSENT,
         /** Both implementations of LevelDB can open the database. */
         READY,
-        /** Only the pure-Java LevelDB can open the database, whose tables it has compacted. */
+        /** Only the pure-Java LevelDB can open the database, because it has compacted some of the tables. */
         JAVA_ONLY
     }
 

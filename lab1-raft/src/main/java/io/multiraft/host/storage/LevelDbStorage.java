@@ -27,9 +27,9 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  * appending them to the write-ahead log.
  *
  * <p><b>Flushes.</b> From time to time, the memtable becomes immutable, and a new one takes the writes. Another thread
- * writes the immutable one to LevelDB ({@link MemtableFlush}), and removes the obsolete segments of the log. At the
- * next start the memtable is rebuilt from the other segments. Replaying changes that LevelDB already contains does no
- * harm.
+ * writes the immutable one to LevelDB ({@link MemtableFlush}), and removes the obsolete segments of the write-ahead
+ * log. At the next start the memtable is rebuilt from the remaining segments. Replaying changes that LevelDB already
+ * contains does no harm.
  *
  * <p><b>Keyspaces.</b> Every keyspace has a number, and its keys in LevelDB start with that number
  * ({@link PhysicalKey}). Replacing a keyspace by another one therefore only changes numbers.
@@ -42,7 +42,7 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  *
  * <ul>
  *   <li>{@code k} and the name of a keyspace: the number of that keyspace (four bytes)
- *   <li>{@code c}: the number of the log segment with which recovery begins (eight bytes)
+ *   <li>{@code c}: the checkpoint, which is the number of the first log segment that recovery replays (eight bytes)
  * </ul>
  */
 public final class LevelDbStorage implements DurableStorage {
@@ -55,11 +55,15 @@ public final class LevelDbStorage implements DurableStorage {
     /**
      * The sizes at which the storage flushes.
      *
-     * @param segmentBytes size of a segment of the log
-     * @param flushBytes the memtable is flushed when it occupies this much memory, or this much of the log
+     * @param segmentBytes size of a segment of the write-ahead log
+     * @param flushBytes the memtable is flushed when it uses this much memory, or when its changes take this many bytes
+     *     in the write-ahead log
      */
     record Limits(int segmentBytes, long flushBytes) {
-        /** Enough for the changes between two compactions of Raft's log, with the default of 8 MiB of commands. */
+        /**
+         * The memtable can hold all changes between two compactions of Raft's log, which by default is compacted after
+         * every 8 MiB of commands.
+         */
         static final Limits DEFAULT = new Limits(WriteAheadLog.SEGMENT_BYTES, 28 << 20);
 
         /** Size of a batch for LevelDB. */
@@ -77,7 +81,10 @@ public final class LevelDbStorage implements DurableStorage {
 
     private Memtable memtable;
 
-    /** Cursors that read the memtable itself. Most are closed before the next write, and never need a copy. */
+    /**
+     * Cursors that read the live memtable. Before the next write, each one that is still open gets its own copy. Most
+     * are closed by then and never need one.
+     */
     private final List<MergingCursor> cursorsOnMemtable = new ArrayList<>();
 
     /**
@@ -115,7 +122,7 @@ public final class LevelDbStorage implements DurableStorage {
      * exist. Verifies the checksums of all files. A commit or batch that was being written when the machine or the
      * process stopped is discarded.
      *
-     * @param warnings receives warnings for the user, each a single line, for example that an incomplete commit was
+     * @param warnings receives warnings for the user, each a single line, for example that an incomplete write was
      *     discarded
      * @throws DataDirectoryException if the directory is in use, belongs to another node or program, is corrupt, or has
      *     another format; its data is not changed in this case
@@ -376,8 +383,8 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     /**
-     * Makes the memtable immutable, and writes it to LevelDB in the background. All of its changes must be in the log,
-     * before the current segment.
+     * Makes the memtable immutable, and writes it to LevelDB in the background. All of its changes must already be in
+     * the write-ahead log, in segments older than the current one.
      */
     private void startFlush() {
         Background.await(flush); // if the previous flush has failed, its memtable and its segments must stay
@@ -396,7 +403,7 @@ public final class LevelDbStorage implements DurableStorage {
                 background.flushes());
     }
 
-    /** A flush that is still running ends after its current batch. The next start repeats it. */
+    /** A flush that is still running ends after its current batch. The next start repeats the flush. */
     @Override
     public void close() {
         try (directory;

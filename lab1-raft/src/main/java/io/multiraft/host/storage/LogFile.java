@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads and writes files in the format of LevelDB's logs, which its manifest and our {@link WriteAheadLog} use, too.
+ * Reads and writes files in LevelDB's log format. LevelDB's manifest and our {@link WriteAheadLog} use this format too.
  * Reading distinguishes a torn record, which is normal after a power failure, from corruption. LevelDB itself cannot:
  * with paranoid checks it rejects both, and without them it ignores both.
  *
@@ -95,7 +95,7 @@ final class LogFile {
     }
 
     /**
-     * Encodes a record for a given position in the file, which determines how blocks divide it into fragments.
+     * Encodes a record for a given position in the file. The record is split into fragments at block boundaries.
      *
      * @param offset offset at which the previous record ends
      */
@@ -132,7 +132,7 @@ final class LogFile {
 
     private Content read() {
         int offset = 0;
-        while (isFragment(offset)) {
+        while (isValidNextFragment(offset)) {
             addFragment(offset);
             offset = nextFragment(offset);
         }
@@ -153,7 +153,7 @@ final class LogFile {
     }
 
     /** Whether there is an intact fragment at {@code offset} that can follow the previous one. */
-    private boolean isFragment(int offset) {
+    private boolean isValidNextFragment(int offset) {
         return isIntact(offset) && startsRecord(offset) != insideRecord;
     }
 
@@ -198,17 +198,17 @@ final class LogFile {
     /** Whether another record starts after the unreadable fragment at {@code offset}. */
     private boolean isFollowedByRecord(int offset) {
         // The length in a damaged header is unreliable, so try every offset in the rest of the block.
-        int block = nextBlock(offset);
-        for (int next = offset + 1; next < block; next++) {
+        int nextBlockStart = nextBlock(offset);
+        for (int next = offset + 1; next < nextBlockStart; next++) {
             if (isIntact(next) && startsRecord(next)) {
                 return true;
             }
         }
-        return hasRecordAtOrAfter(block);
+        return hasRecordAtOrAfter(nextBlockStart);
     }
 
-    private boolean hasRecordAtOrAfter(int block) {
-        int next = block;
+    private boolean hasRecordAtOrAfter(int blockStart) {
+        int next = blockStart;
         while (next + HEADER_BYTES <= size) {
             if (!isIntact(next)) {
                 next = nextBlock(next);

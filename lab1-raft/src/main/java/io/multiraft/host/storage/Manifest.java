@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * The files that belong to a LevelDB database, as its manifest lists them.
  *
- * @param logNumber logs with a lower number are obsolete, except {@code previousLogNumber}
+ * @param logNumber LevelDB's log files with a lower number are obsolete, except {@code previousLogNumber}
  * @param previousLogNumber number of another log that is still needed, or 0 if there is none
  * @param tables size in bytes of each table, by its number
  */

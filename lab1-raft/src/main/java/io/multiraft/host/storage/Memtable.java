@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Recent changes, in memory. They take precedence over older data: first the deleted ranges are removed from it, then
- * the entries are applied. A memtable that no longer changes can be read by several threads.
+ * Recent changes, in memory. They override older data: the deleted ranges hide older records, and the entries (puts and
+ * deletes of single keys) override both. A memtable that no longer changes can be read by several threads.
  */
 final class Memtable {
     /** Approximate size of the Java objects of an entry or range, without keys and values. */
     private static final int OVERHEAD_BYTES = 128;
 
-    /** An empty value is a delete. */
+    /** {@code Optional.empty()} marks a deleted key. */
     private final NavigableMap<PhysicalKey, Optional<ByteString>> entries = new TreeMap<>();
 
     private final RangeSet<PhysicalKey> deletedRanges = TreeRangeSet.create();
@@ -32,7 +32,7 @@ final class Memtable {
         memoryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced));
     }
 
-    /** Deletes a range that is not empty. Entries in it are dropped, so they are never written to LevelDB. */
+    /** Deletes {@code range}, which must not be empty. Entries in it are dropped, so they never reach LevelDB. */
     void deleteRange(KeyRange range) {
         range.subMapOf(entries).entrySet().removeIf(entry -> {
             memoryBytes -= sizeOf(entry.getKey(), entry.getValue());
@@ -78,12 +78,12 @@ final class Memtable {
                 .toList();
     }
 
-    /** The puts and the deletes of single keys; an empty value is a delete. */
+    /** The puts and the deletes of single keys; {@code Optional.empty()} marks a deleted key. */
     NavigableMap<PhysicalKey, Optional<ByteString>> entries() {
         return Collections.unmodifiableNavigableMap(entries);
     }
 
-    /** A copy for reading the keys in {@code range}, which later changes do not affect. */
+    /** A copy for reading the keys in {@code range}. Later changes do not affect the copy. */
     Memtable copy(KeyRange range) {
         Memtable copy = new Memtable();
         copy.entries.putAll(range.subMapOf(entries));

@@ -40,8 +40,9 @@ final class MemtableFlush {
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // During recovery, LevelDB may silently drop a damaged last batch. So write the checkpoint twice: the last
-        // batch then contains only the duplicate, and is safe to lose.
+        // The caller removes the obsolete segments next, so nothing of this flush may be lost. But when LevelDB is
+        // opened after a crash, it may silently drop a damaged last batch. So the last batch only repeats the
+        // checkpoint.
         for (int copy = 0; copy < 2; copy++) {
             batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
             writeBatch();

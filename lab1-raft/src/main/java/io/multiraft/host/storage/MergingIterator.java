@@ -17,7 +17,7 @@ final class MergingIterator implements RecordIterator {
     /** The next older record that is not in a deleted range. */
     private Optional<PhysicalRecord> olderRecord;
 
-    /** Creates an iterator over {@code range}, like {@code older}. */
+    /** Creates an iterator over {@code range}; {@code older} must iterate over the same range. */
     MergingIterator(Memtable memtable, RecordIterator older, KeyRange range) {
         this.memtable = memtable;
         this.older = older;

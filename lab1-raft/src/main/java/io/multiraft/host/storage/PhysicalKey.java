@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A key as stored in LevelDB: the number of the keyspace (four bytes, big-endian), followed by the node's own key. Keys
- * are ordered as unsigned bytes.
+ * A key as stored in LevelDB: the number of the keyspace (four bytes, big-endian), followed by the logical key that the
+ * node sees. Keys are ordered as unsigned bytes.
  */
 final class PhysicalKey implements Comparable<PhysicalKey> {
     private static final int PREFIX_BYTES = Integer.BYTES;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 /**
  * A table file of LevelDB (SSTable). It consists of blocks with checksums, an index block that contains the positions
  * of the data blocks, and a footer that contains the position of the index. LevelDB verifies the checksum of a block
- * only when it reads it.
+ * only when it reads that block.
  */
 final class TableFile {
     private static final int FOOTER_BYTES = 48;
@@ -66,8 +66,8 @@ final class TableFile {
     }
 
     /**
-     * Checks the data blocks to which {@code index} refers. An entry of the index consists of the length of the key's
-     * shared part, the length of its rest, the length of the value, the rest of the key, and the value.
+     * Checks the data blocks to which {@code index} refers. An index entry starts with three lengths: of the prefix
+     * that its key shares with the previous key, of the key's suffix, and of the value. Suffix and value follow.
      */
     private boolean areDataBlocksIntact(Block index) throws IOException {
         int restartPoints = bytes.getInt(index.offset() + index.size() - Integer.BYTES);
@@ -75,9 +75,9 @@ final class TableFile {
         CodedInputStream entries = CodedInputStream.newInstance(bytes.array(), index.offset(), length);
         while (!entries.isAtEnd()) {
             entries.readRawVarint32();
-            int keyLength = entries.readRawVarint32();
+            int keySuffixLength = entries.readRawVarint32();
             int valueLength = entries.readRawVarint32();
-            entries.skipRawBytes(keyLength);
+            entries.skipRawBytes(keySuffixLength);
             // The value is the position of a data block. The pure-Java LevelDB appends superfluous bytes to it.
             if (!isIntact(Block.read(CodedInputStream.newInstance(entries.readRawBytes(valueLength))))) {
                 return false;

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Slows down one background task, so that it does not take the processors and the disk away from commits. The event
- * loop turns the throttle off when it will soon need the result of the task.
+ * Slows down one background task, so that it does not compete with {@link DurableStorage#commit} for the processors and
+ * the disk. The event loop turns the throttle off when the result of the task will soon be needed.
  */
 final class Throttle {
     private volatile Duration pause;

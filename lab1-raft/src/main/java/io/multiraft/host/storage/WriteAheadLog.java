@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Makes the writes of a node durable: each {@link DurableStorage#commit} appends one record to a preallocated file and
- * syncs it. This takes a fraction of the time of a synced write to LevelDB, which receives the changes of many commits
- * later.
+ * syncs it. This takes a fraction of the time of a synced write to LevelDB. The changes are written to LevelDB
+ * later, many commits at a time.
  *
  * <p>The log consists of segments, {@code log/0000000001.log} and so on. Each is created at its full size, in the
  * format of LevelDB's own logs ({@link LogFile}). The first record of a segment is its {@link Header}; every other
@@ -36,15 +36,21 @@ final class WriteAheadLog implements AutoCloseable {
     /** Ending of a segment's file name. */
     static final String SEGMENT_SUFFIX = ".log";
 
-    /** Ending of the file that becomes the next segment. Its number tells recovery which segment must be the last. */
+    /**
+     * Ending of the "next file", which is preallocated and later becomes the next segment. The number in its name tells
+     * recovery which segment must be the last.
+     */
     static final String NEXT_SUFFIX = ".next";
 
-    /** A file is filled in pieces of this size, because a commit may have to wait until a piece is on disk. */
+    /**
+     * The next file is filled with zeros in pieces of this size. The pieces are small, because a concurrent commit may
+     * have to wait until the current piece is on disk.
+     */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
     /**
-     * Enough for the header of a new segment and for one more fragment header: {@link LogFile} may divide a record into
-     * more fragments there than at the end of the previous segment.
+     * Extra space that a record needs if it is moved to a new segment: the segment's header, and one more fragment
+     * header, because {@link LogFile} may divide the record into more fragments at its new offset.
      */
     private static final int SEGMENT_OVERHEAD_BYTES = 64;
 
@@ -204,7 +210,7 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Turns the next file into a segment. It is renamed last, so that a file with a segment's name is complete. */
+    /** Turns the next file into a segment. The rename comes last, so every file with a segment's name is complete. */
     private Segment createSegment(Header header) throws IOException {
         ByteBuffer encodedHeader = LogFile.encode(header.toBytes(), 0);
         Path temporary = nextFile(header.number());
@@ -231,7 +237,7 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Removes the segments before number {@code first}. A segment that cannot be removed is harmless. */
+    /** Removes the segments before number {@code first}. It is harmless if a removal fails. */
     void removeBefore(long first, Throttle throttle) {
         synchronized (removalLock) {
             if (!closed) {

@@ -15,10 +15,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads, checks and replays the segments of a {@link WriteAheadLog} when a data directory is opened. Each segment must
- * have its original size and valid checksums, and its last complete record must end where the header of the next
- * segment says. A torn record after it is ignored, because a power failure can leave one. All segments from the one
- * with which recovery begins must be present; older ones may be left over.
+ * Reads, checks and replays the segments of a {@link WriteAheadLog} when a data directory is opened. The checks are:
+ *
+ * <ul>
+ *   <li>Each file has valid checksums, and the size that its header states.
+ *   <li>The last complete record of a segment ends at the offset that the header of the next segment states.
+ *   <li>The first segment that is not flushed yet and all later segments exist.
+ * </ul>
+ *
+ * <p>A torn record at the end of a segment is ignored, because a power failure can leave one.
  */
 final class WriteAheadLogRecovery {
     private final DataDirectory directory;
@@ -69,13 +74,15 @@ final class WriteAheadLogRecovery {
 
     private Segment read(Path path, long number) throws IOException, DataDirectoryException {
         LogFile.Content content = LogFile.read(path);
-        if (content.tail() == LogFile.Tail.CORRUPT || content.records().isEmpty()) {
+        if (content.tail() == LogFile.Tail.CORRUPT) {
             throw corrupt(path, "has an invalid checksum");
+        } else if (content.records().isEmpty()) {
+            throw corrupt(path, "has no valid header");
         }
         WriteAheadLog.Header header =
                 WriteAheadLog.Header.parse(content.records().get(0));
         if (header.number() != number) {
-            throw corrupt(path, "contains segment " + header.number());
+            throw corrupt(path, "has the header of segment %d instead of %d".formatted(header.number(), number));
         }
         if (header.size() != Files.size(path)) {
             throw corrupt(path, "has %d bytes instead of %d".formatted(Files.size(path), header.size()));
@@ -98,7 +105,7 @@ final class WriteAheadLogRecovery {
         }
         lastSegment()
                 .filter(Segment::hasTornRecord)
-                .ifPresent(last -> warnings.accept("ignored an incomplete commit at the end of " + last.path()
+                .ifPresent(last -> warnings.accept("ignored an incomplete write at the end of " + last.path()
                         + ": it was being written when the machine or the process stopped"));
     }
 
@@ -127,9 +134,9 @@ final class WriteAheadLogRecovery {
     }
 
     /**
-     * Replays all commits that may be missing in LevelDB.
+     * Replays all writes that may be missing in LevelDB.
      *
-     * @param firstUnflushedSegment the first segment with such commits; empty if the database is new
+     * @param firstUnflushedSegment the first segment with such writes; empty if the database is new
      * @throws DataDirectoryException if one of the segments is missing
      */
     Memtable replay(Optional<Long> firstUnflushedSegment) throws IOException, DataDirectoryException {

@@ -45,9 +45,9 @@ public final class Transport {
     /**
      * Creates a transport that does not listen.
      *
-     * @param self address that peers see as the sender; if the node listens at it, {@link #serve} replaces port 0 by
-     *     the real port
-     * @param routes where to listen and connect, where that differs from the nodes' addresses
+     * @param self address that peers see as the sender. If the node listens at this address and its port is 0,
+     *     {@link #serve} replaces the port by the one that the system chose
+     * @param routes where to listen and connect, if that differs from the nodes' addresses
      */
     public Transport(Address self, Routes routes, EventLoop loop, TransportLimits limits, TransportListener listener) {
         this.self = self;
@@ -58,8 +58,8 @@ public final class Transport {
     }
 
     /**
-     * Starts to listen, and serves {@code services} and gRPC server reflection. Must be called before all other
-     * methods, if at all, and not on the event loop.
+     * Starts to listen, and serves {@code services} and gRPC server reflection. A node that listens must call this
+     * method before all others, and not on the event loop.
      *
      * @return the address at which the server listens; port 0 is replaced by the port that the system chose
      * @throws IOException if the server cannot listen; the message is a single line for the user
@@ -115,10 +115,10 @@ public final class Transport {
      * full, or if {@code to} cannot be resolved.
      *
      * @param callId identifies the call; the reply carries the same id
-     * @param deadlineMicros time from now after which a reply is ignored; the request is dropped if it is still queued
+     * @param timeoutMicros time from now after which a reply is ignored; the request is dropped if it is still queued
      *     then
      */
-    public void call(Address to, long callId, String method, ByteString payload, long deadlineMicros) {
+    public void call(Address to, long callId, String method, ByteString payload, long timeoutMicros) {
         if (closed) {
             return;
         }
@@ -129,10 +129,10 @@ public final class Transport {
         }
         connection
                 .get()
-                .enqueue(callId, method, payload, System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(deadlineMicros));
+                .enqueue(callId, method, payload, System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(timeoutMicros));
     }
 
-    /** Connects to {@code peer}, which is notified by {@link TransportListener#peerConnected}. */
+    /** Connects to {@code peer}, whose transport then calls {@link TransportListener#peerConnected}. */
     public void connect(Address peer) {
         if (!closed) {
             connectionTo(peer).ifPresent(PeerConnection::connect);

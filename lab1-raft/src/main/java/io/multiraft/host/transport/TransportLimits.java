@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param maxMessageBytes maximum size of a message; larger ones are dropped by the sender and rejected by the receiver
  * @param maxQueuedBytesPerPeer maximum size of the queue of requests to one peer, and of the queue of replies to one
  *     client; further messages are dropped
- * @param maxUnhandledFrames how many frames are received from one stream before the node has handled the first of them;
- *     then flow control slows down the sender
+ * @param maxUnhandledFrames maximum number of frames of one stream that have been received but not yet handled by the
+ *     node; at this limit, flow control slows down the sender
  * @param maxPendingUnaryCalls maximum number of unary calls without a reply; further calls are rejected
  * @param maxPendingUnaryBytes maximum total size of the requests of these calls; further calls are rejected
  * @param unaryCallTimeout a unary call fails if the node does not reply within this time

@@ -7,7 +7,7 @@ import io.multiraft.node.Address;
 /** Receives a node's messages from its transport. Called on the node's event loop. */
 public interface TransportListener {
 
-    /** The node {@code from} has opened a stream to this one. */
+    /** The node {@code from} has opened a stream to this node. */
     void peerConnected(Address from);
 
     /**
@@ -32,7 +32,7 @@ public interface TransportListener {
     /**
      * A request or reply to {@code peer} was dropped before it was sent.
      *
-     * @param method full name of the gRPC method; {@code reply} if a reply was dropped
+     * @param method full name of the gRPC method; the text {@code "reply"} if a reply was dropped
      */
     void messageDropped(Address peer, String method, String reason);
 

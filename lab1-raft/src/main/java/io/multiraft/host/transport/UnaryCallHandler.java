@@ -74,7 +74,8 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
 
     @Override
     public ServerCall.Listener<ByteString> startCall(ServerCall<ByteString, ByteString> call, Metadata headers) {
-        call.request(2); // gRPC detects a second message, which is an error in a unary call, only if it is requested
+        // A second message is an error in a unary call, but gRPC detects it only if two messages are requested.
+        call.request(2);
         return new UnaryCall(call, callerOf(headers.get(ExchangeHandler.SENDER), call.getAttributes()));
     }
 

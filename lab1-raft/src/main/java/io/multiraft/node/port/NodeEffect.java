@@ -15,10 +15,10 @@ public sealed interface NodeEffect {
      *
      * @param callId identifies the call and its reply; unique until the node restarts
      * @param method full name of the gRPC method
-     * @param deadlineMicros time from now after which a reply is ignored
+     * @param timeoutMicros time from now after which a reply is ignored
      * @param beforeFsync whether the request may be sent before the event's durable writes are on disk
      */
-    record Call(long callId, Address to, String method, ByteString payload, long deadlineMicros, boolean beforeFsync)
+    record Call(long callId, Address to, String method, ByteString payload, long timeoutMicros, boolean beforeFsync)
             implements NodeEffect {}
 
     /** The node replies to a {@link NodeEvent.Request}. */
@@ -46,7 +46,7 @@ public sealed interface NodeEffect {
      * the node's state.
      *
      * @param kind the kind of observation, for example {@code installed}
-     * @param number an index or a count, depending on the kind
+     * @param number an index, a count or a hash, depending on the kind
      * @param detail more data, whose type depends on the kind; null if there is none
      */
     record Report(String kind, long number, Object detail) implements NodeEffect {

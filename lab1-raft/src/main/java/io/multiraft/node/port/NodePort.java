@@ -13,8 +13,8 @@ public interface NodePort {
      * @param nowMicros the node's monotonic clock; never decreases from call to call
      * @return the node's effects, in order. The caller sends messages only when the event's durable writes are on disk,
      *     except for a {@link NodeEffect.Call} with {@code beforeFsync}
-     * @throws RuntimeException any exception or {@link Error} of the node's code; the node has crashed then and must
-     *     not be called again
+     * @throws RuntimeException any exception or {@link Error} of the node's code; after that, the node counts as
+     *     crashed and must not be called again
      */
     List<NodeEffect> deliver(NodeEvent event, long nowMicros);
 }

@@ -47,7 +47,7 @@ public final class NodeRuntime implements NodePort {
         Node create(Consumer<NodeEffect> report);
     }
 
-    /** Traces and diagrams contain the name each time the timer fires. */
+    /** Timer names are limited, because traces and diagrams repeat the name each time the timer fires. */
     private static final int MAX_TIMER_NAME_LENGTH = 1_000;
 
     private final Address self;
@@ -128,7 +128,7 @@ public final class NodeRuntime implements NodePort {
     }
 
     private void removeExpiredCalls() {
-        // calls are in chronological order, and nearly all expire after the same time: check only the oldest ones
+        // calls are in chronological order, and nearly all have the same timeout: check only the oldest ones
         Iterator<PendingCall> oldest = pendingCalls.values().iterator();
         while (oldest.hasNext() && oldest.next().expiresAt < now) {
             oldest.remove();
@@ -254,16 +254,16 @@ public final class NodeRuntime implements NodePort {
         public <Q, R> void call(
                 Address peer, MethodDescriptor<Q, R> rpc, Q request, CallOptions options, Consumer<R> onReply) {
             removeExpiredCalls();
-            long deadlineMicros = options.deadline().toNanos() / 1_000;
+            long timeoutMicros = options.deadline().toNanos() / 1_000;
             long callId = ++lastCallId;
             pendingCalls.put(
                     callId,
                     new PendingCall(
-                            now + deadlineMicros,
+                            now + timeoutMicros,
                             payload -> onReply.accept(decode(rpc.getResponseMarshaller(), payload))));
             Objects.requireNonNull(peer, "peer");
             addEffect(new NodeEffect.Call(
-                    callId, peer, rpc.getFullMethodName(), encode(request), deadlineMicros, options.beforeFsync()));
+                    callId, peer, rpc.getFullMethodName(), encode(request), timeoutMicros, options.beforeFsync()));
         }
 
         @Override

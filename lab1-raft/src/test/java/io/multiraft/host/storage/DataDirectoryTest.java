@@ -116,7 +116,7 @@ class DataDirectoryTest {
         int commits = LogFile.read(segment).records().size() - 1; // without the header
         assertRecordCount(commits);
         assertThat(commits).isLessThan(RECORDS);
-        assertThat(warnings).hasSize(1).first().asString().contains("ignored an incomplete commit");
+        assertThat(warnings).hasSize(1).first().asString().contains("ignored an incomplete write");
         warnings.clear();
         assertRecordCount(commits);
         assertThat(warnings).isEmpty();
@@ -225,6 +225,7 @@ class DataDirectoryTest {
         createCrashedDirectory(MANY_RECORDS, SMALL_SEGMENT_BYTES);
         assertThat(segments().get(0).getFileName().toString()).isGreaterThan("0000000002.log");
         new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
+        // The header of segment 2 wrongly says that segment 1 ends at byte 77.
         new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 2, 77, Background.THREADS).close();
         assertRefused("is corrupt: log/0000000001.log ends at byte 23 instead of 77");
         new WriteAheadLog(folder.resolve("log"), SMALL_SEGMENT_BYTES, 1, 0, Background.THREADS).close();
@@ -274,7 +275,7 @@ class DataDirectoryTest {
     void aFlippedBitInATableIsRefused() throws Exception {
         fillAndClose(open(), RECORDS);
         open().close(); // moves the content of the write-ahead log to LevelDB's log
-        open().close(); // moves it to a table
+        open().close(); // moves the content of LevelDB's log to a table
         Path table = lastDatabaseFile(".sst");
         for (int at : new int[] {0, 1_000, (int) Files.size(table) - 60, (int) Files.size(table) - 5}) {
             flipBit(table, at);
@@ -331,14 +332,14 @@ class DataDirectoryTest {
 
     /** Creates a directory as a crash leaves it, by copying one that is in use; its records are still in the logs. */
     private void createCrashedDirectory(int records, int segmentBytes) throws Exception {
-        Path used = parent.resolve("used");
-        LevelDbStorage storage = open(used, segmentBytes);
+        Path original = parent.resolve("used");
+        LevelDbStorage storage = open(original, segmentBytes);
         for (long i = 0; i < records; i++) {
             ByteString value = ByteString.copyFromUtf8("value of a record ".repeat(4) + i);
             storage.write(Durability.DURABLE, WriteBatch.put("data", Keys.ofLong(i), value));
             storage.commit();
         }
-        copy(used, folder);
+        copy(original, folder);
         storage.close();
     }
 
@@ -378,7 +379,7 @@ class DataDirectoryTest {
         assertThat(contentHashes()).isEqualTo(before);
     }
 
-    /** Hashes of all files except the lock, which contains the id of the last process. */
+    /** Hashes of all files except the lock file, which changes because it contains the id of the last process. */
     private Map<Path, String> contentHashes() throws IOException {
         Map<Path, String> content = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {

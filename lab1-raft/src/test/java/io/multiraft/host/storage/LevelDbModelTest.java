@@ -96,8 +96,8 @@ class LevelDbModelTest {
             }
         }
 
-        /** Restarts as if the process had crashed when the last {@code batches} of a flush were not written yet. */
-        void restartDuringFlush(int batches) throws IOException, DataDirectoryException {
+        /** Restarts as if the process had crashed before it wrote the last {@code lostBatches} batches of a flush. */
+        void restartDuringFlush(int lostBatches) throws IOException, DataDirectoryException {
             Map<Path, byte[]> segments = new HashMap<>();
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("log"), "*.log")) {
                 for (Path file : files) {
@@ -107,7 +107,7 @@ class LevelDbModelTest {
             int earlierBatches = batchCount();
             finishFlush();
             crash();
-            for (int i = 0; i < batches && batchCount() > earlierBatches; i++) {
+            for (int i = 0; i < lostBatches && batchCount() > earlierBatches; i++) {
                 loseLastBatch(folder);
             }
             for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {

@@ -95,7 +95,7 @@ class LevelDbStorageTest {
     }
 
     @Test
-    void compactedEntriesAreNeverWrittenToLevelDbAndTheLogStaysSmall() throws Exception {
+    void compactedEntriesAreNeverWrittenToLevelDbAndTheWriteAheadLogStaysSmall() throws Exception {
         try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 1 << 20), Runnable::run)) {
             for (long end = 1_000; end <= 20_000; end += 1_000) {
                 fill(storage, end - 1_000, end);
@@ -189,7 +189,7 @@ class LevelDbStorageTest {
     }
 
     @Test
-    void aClearedKeyspaceLeavesNoRecordsToTheNextOne() throws Exception {
+    void aNewKeyspaceDoesNotInheritTheRecordsOfAClearedOne() throws Exception {
         try (LevelDbStorage storage = open()) {
             storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
             fill(storage, 0, 10);
@@ -229,7 +229,10 @@ class LevelDbStorageTest {
         assertThat(keysInLevelDb()).containsExactly("4/a", "5/", "5/\0");
     }
 
-    /** Flushes everything and returns the keys that LevelDB contains, without the engine's own. */
+    /**
+     * Flushes everything and returns the keys in LevelDB as {@code keyspaceNumber/key}, except those of the engine's
+     * keyspace. Keys with an odd keyspace number belong to sentinel records.
+     */
     private List<String> keysInLevelDb() throws Exception {
         open().close();
         List<String> records = new ArrayList<>();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class LogFileTest {
     private static final int BLOCK = 32 << 10;
     private static final int PAGE = 4 << 10;
+    private static final int FRAGMENT_HEADER = 7;
 
     @Test
     void aFileThatIsEmptyOrContainsOnlyZerosEndsCleanly() {
@@ -40,7 +41,7 @@ class LogFileTest {
     }
 
     @Property(tries = 200, seed = "20261125")
-    void recordsAreEncodedAsByLevelDbAtAnyOffset(
+    void theEncodingMatchesLevelDbsFormatAtAnyOffset(
             @ForAll @Size(max = 8) List<@IntRange(max = 100_000) Integer> lengths) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int i = 0; i < lengths.size(); i++) {
@@ -75,8 +76,8 @@ class LogFileTest {
             @ForAll @Size(min = 1, max = 6) List<@IntRange(min = 1, max = 60_000) Integer> lengths,
             @ForAll @IntRange(min = 1, max = 60_000) int missing) {
         byte[] whole = log(lengths);
-        int complete = log(lengths.subList(0, lengths.size() - 1)).length;
-        byte[] cut = Arrays.copyOf(whole, Math.max(complete, whole.length - missing));
+        int lastRecordStart = log(lengths.subList(0, lengths.size() - 1)).length;
+        byte[] cut = Arrays.copyOf(whole, Math.max(lastRecordStart, whole.length - missing));
         LogFile.Content content = LogFile.read(cut);
         assertThat(content.records()).hasSize(lengths.size() - 1);
         assertThat(content.tail()).isNotEqualTo(Tail.CORRUPT);
@@ -111,7 +112,7 @@ class LogFileTest {
             @ForAll @IntRange(min = 1, max = 6) int headerBytesInFirstPage,
             @ForAll @IntRange(min = 5_000, max = 20_000) int length,
             @ForAll boolean firstPageIsLost) {
-        List<Integer> lengths = List.of(PAGE - headerBytesInFirstPage - 7, length);
+        List<Integer> lengths = List.of(PAGE - headerBytesInFirstPage - FRAGMENT_HEADER, length);
         byte[] whole = concat(log(lengths), new byte[BLOCK]);
         int begin = PAGE - headerBytesInFirstPage;
         assertThat(endOf(lengths.subList(0, 1))).isEqualTo(begin);
@@ -137,7 +138,7 @@ class LogFileTest {
         if (content.tail() == Tail.CLEAN) {
             assertThat(content.records()).as("the byte is not part of a record").hasSize(lengths.size());
         } else if (content.tail() == Tail.TORN) {
-            // Indistinguishable from a torn record: a length in the last header that now extends into unwritten space.
+            // The length in the last header now extends into unwritten space, which looks exactly like a torn record.
             assertThat(content.records()).hasSize(lengths.size() - 1);
         }
     }
@@ -145,14 +146,14 @@ class LogFileTest {
     @Test
     void corruptionIsDistinguishedFromATornRecord() {
         List<Integer> lengths = Collections.nCopies(50, 1_000);
-        byte[] early = concat(log(lengths), new byte[BLOCK]);
-        Arrays.fill(early, 8_192, 12_288, (byte) 0);
-        assertThat(LogFile.read(early).tail())
+        byte[] withUnwrittenPage = concat(log(lengths), new byte[BLOCK]);
+        Arrays.fill(withUnwrittenPage, 8_192, 12_288, (byte) 0);
+        assertThat(LogFile.read(withUnwrittenPage).tail())
                 .as("an unwritten page with other records after it")
                 .isEqualTo(Tail.CORRUPT);
-        byte[] last = concat(log(lengths), new byte[BLOCK]);
-        last[endOf(lengths) - 500] ^= 1;
-        assertThat(LogFile.read(last).tail())
+        byte[] withFlippedBit = concat(log(lengths), new byte[BLOCK]);
+        withFlippedBit[endOf(lengths) - 500] ^= 1;
+        assertThat(LogFile.read(withFlippedBit).tail())
                 .as("a flipped bit in the last record")
                 .isEqualTo(Tail.CORRUPT);
     }
@@ -184,11 +185,11 @@ class LogFileTest {
         boolean first = true;
         do {
             int left = BLOCK - out.size() % BLOCK;
-            if (left < 7) {
+            if (left < FRAGMENT_HEADER) {
                 out.writeBytes(new byte[left]);
                 left = BLOCK;
             }
-            int length = Math.min(left - 7, record.length - at);
+            int length = Math.min(left - FRAGMENT_HEADER, record.length - at);
             boolean last = at + length == record.length;
             int type = first && last ? 1 : first ? 2 : last ? 4 : 3;
             appendFragment(out, type, Arrays.copyOfRange(record, at, at + length));
@@ -198,7 +199,8 @@ class LogFileTest {
     }
 
     private static void appendFragment(ByteArrayOutputStream out, int type, byte[] bytes) {
-        ByteBuffer fragment = ByteBuffer.allocate(7 + bytes.length).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer fragment =
+                ByteBuffer.allocate(FRAGMENT_HEADER + bytes.length).order(ByteOrder.LITTLE_ENDIAN);
         fragment.position(4);
         fragment.putShort((short) bytes.length).put((byte) type).put(bytes);
         fragment.putInt(0, Checksum.masked(fragment, 6, bytes.length + 1));

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps track of a leader's requests to other groups, which are retried until they succeed. It chooses the server for
- * each attempt. The caller should send no more requests to a group that {@link #isAtLimit}, so that a group that is
- * down does not delay the requests to others.
+ * Keeps track of a leader's requests to other groups, and chooses the server for each attempt. A request is retried
+ * until it succeeds. The caller should send no more requests to a group that {@link #isAtLimit}, so that a group that
+ * is down does not delay the requests to others.
  *
  * <p>The life cycle of a request:
  *
@@ -47,7 +47,8 @@ public final class PeerRequests<K extends Comparable<K>> {
     /**
      * An attempt to send a request to a server of another group.
      *
-     * @param position determines the server: it increases after failures, so that the servers take turns
+     * @param position the server's position among the members of its group, modulo their number. It increases after
+     *     failures, so that the servers take turns.
      */
     public record Attempt(long gid, int position, Address server, long sentAtMicros, boolean failed) {
 
@@ -56,13 +57,13 @@ public final class PeerRequests<K extends Comparable<K>> {
         }
     }
 
-    /** Creates an object without requests. An attempt ends {@code timeout} after it was started. */
+    /** Creates an object without requests. An attempt times out if it is not completed within {@code timeout}. */
     public PeerRequests(Duration timeout) {
         this.timeoutMicros = timeout.toNanos() / 1_000;
     }
 
     /**
-     * Starts an attempt. Returns empty if the previous attempt has not ended.
+     * Starts an attempt. Returns empty if the previous attempt with this key has not ended.
      *
      * @param members all servers of the group, at least one
      */
@@ -87,8 +88,8 @@ public final class PeerRequests<K extends Comparable<K>> {
 
     /**
      * Returns {@code keys} in the order in which their requests should be started: first those whose latest attempt did
-     * not fail, then the others, beginning with the one that failed first. Without this order, requests that fail again
-     * and again could use up the limit, and the others would never be sent.
+     * not fail, then the others, oldest failure first. Without this order, requests that fail again and again could use
+     * up the limit of concurrent requests, and the others would never be sent.
      */
     public Iterable<K> inRoundRobinOrder(Collection<K> keys) {
         return () -> Stream.concat(
@@ -118,7 +119,7 @@ public final class PeerRequests<K extends Comparable<K>> {
     }
 
     private void recordFailure(K key, String reason) {
-        failures.remove(key); // so that it becomes the last one
+        failures.remove(key); // so that put moves the key to the end of the map
         failures.put(key, reason);
     }
 

@@ -15,8 +15,8 @@ import java.util.Map;
 
 /**
  * The handovers for which this group has received the whole bucket, but the previous owner has not confirmed yet that
- * it has deleted its frozen copy. They are part of the replicated state, so a new leader continues where its
- * predecessor stopped.
+ * it has deleted its frozen copy. These pending deletions are part of the replicated state, so a new leader continues
+ * where its predecessor stopped.
  */
 public final class PendingDeletions {
     private static final ByteString PREFIX = Keys.ofText("deletion/");

@@ -28,7 +28,7 @@ public record PreviousOwner(long gid, long version, List<Address> addresses) {
                 .build();
     }
 
-    /** The object that {@link #encode} has encoded. */
+    /** Decodes a record that {@link #encode} has created. */
     public static PreviousOwner decode(PreviousOwnerRecord stored) {
         return new PreviousOwner(
                 stored.getGid(),

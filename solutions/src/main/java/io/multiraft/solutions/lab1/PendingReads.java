@@ -15,9 +15,10 @@ import java.util.stream.LongStream;
  * The reads that wait until the leader has confirmed its leadership (Raft dissertation, section 6.4).
  *
  * <p>Leadership is confirmed in rounds. A round covers all reads that are waiting when it begins. Its read index is the
- * commitIndex at that time. It is complete when the leader and the followers that have replied to a later AppendEntries
- * form a majority. Reads that arrive during a round wait for the next one, because replies to earlier requests do not
- * prove that this server was still the leader when these reads arrived.
+ * commitIndex at that time. A follower confirms a round by replying to an AppendEntries that was sent after the round
+ * began. The round is complete when a majority, including the leader, has confirmed it. Reads that arrive during a
+ * round wait for the next one, because replies to earlier requests do not prove that this server was still the leader
+ * when these reads arrived.
  */
 final class PendingReads {
     // region 2D
@@ -44,7 +45,7 @@ final class PendingReads {
         // endregion
     }
 
-    /** Number of the latest round, which a reply to an AppendEntries that is sent now will confirm. */
+    /** Number of the latest round. If an AppendEntries is sent now, the reply to it confirms this round. */
     long round() {
         // region 2D | return 0;
         return round;

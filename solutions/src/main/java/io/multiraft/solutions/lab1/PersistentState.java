@@ -33,7 +33,7 @@ final class PersistentState {
     /** The key of an entry is this prefix, followed by the index. */
     private static final ByteString ENTRY_PREFIX = Keys.ofText("entry/");
 
-    /** End (exclusive) of the keys that start with {@link #ENTRY_PREFIX}: 0 is the character after the slash. */
+    /** End (exclusive) of the keys that start with {@link #ENTRY_PREFIX}: '0' is the character after '/'. */
     private static final ByteString ENTRIES_END = Keys.ofText("entry0");
 
     // endregion
@@ -166,7 +166,7 @@ final class PersistentState {
         }
     }
 
-    /** The number at {@code offset} in {@code bytes}, which must have the given length. */
+    /** Decodes the long at {@code offset}. {@code length} is the expected size of the whole of {@code bytes}. */
     private static long decodeLong(String name, ByteString bytes, int offset, int length) {
         if (bytes.size() != length) {
             throw new IllegalStateException(

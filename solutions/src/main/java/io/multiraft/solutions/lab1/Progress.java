@@ -155,20 +155,20 @@ final class Progress {
     }
 
     // region 1D
-    /** Ends catching up if all entries up to {@code leaderLastIndex} have been sent. */
+    /** Clears {@link #catchingUp} if all entries up to {@code leaderLastIndex} have been sent. */
     void updateCatchingUp(long leaderLastIndex) {
         catchingUp &= nextIndex <= leaderLastIndex;
     }
 
     /**
      * The index up to which the leader may compact its log without delaying this follower. Only a follower that
-     * receives a snapshot, or catches up after it, sets a limit, because it needs the entries after the snapshot. There
-     * is no limit if some of these are compacted already.
+     * receives a snapshot, or catches up after it, sets a limit, because it needs the entries after the snapshot. If
+     * there is no limit, or if some of these entries are compacted already, the result is {@code Long.MAX_VALUE}.
      *
      * @param compactedIndex index up to which the leader's log is compacted
      */
     long compactableUpTo(long compactedIndex) {
-        // the follower has these entries, or will have them with the snapshot
+        // the follower has the entries up to this index, or will get them with the snapshot
         long covered = Math.max(
                 matchIndex,
                 snapshotSender.map(SnapshotSender::lastIncludedIndex).orElse(0L));

@@ -17,7 +17,7 @@ final class Quorum {
     /**
      * The highest N such that a majority of {@code indices} is at least N.
      *
-     * @param indices one for each server, for example matchIndex; in any order, not modified
+     * @param indices one index per server, for example its matchIndex, in any order; the array is not modified
      */
     static long reachedByMajority(long[] indices) {
         // region 1B | throw new TodoException("1B", "find the highest index that a majority has reached");

@@ -112,8 +112,8 @@ final class RaftLog {
     }
 
     /**
-     * The nextIndex with which a leader that has this log retries after a follower has rejected AppendEntries. With the
-     * follower's hint, it skips all entries of a conflicting term at once (end of §5.3).
+     * Called on the leader's log after a follower has rejected AppendEntries: returns the nextIndex for the retry. With
+     * the follower's conflict hint, the leader skips all entries of a conflicting term at once (end of §5.3).
      *
      * @param prevLogIndex prevLogIndex of the rejected request
      * @param conflictTerm term of the follower's entry at {@code prevLogIndex}; 0 if there is none

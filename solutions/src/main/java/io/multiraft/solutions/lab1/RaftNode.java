@@ -48,7 +48,7 @@ import java.util.function.Consumer;
  */
 final class RaftNode implements Raft {
     // region 1D
-    /** Maximum number of deferred compactions; above it, the oldest one runs even if a follower needs the entries. */
+    /** If more compactions than this are deferred, the oldest one runs even if a follower needs the entries. */
     private static final int MAX_DEFERRED_COMPACTIONS = 8;
 
     // endregion
@@ -246,7 +246,10 @@ final class RaftNode implements Raft {
         entries.forEach(log::append);
     }
 
-    /** Replies false with a hint (end of §5.3): the conflicting term and its first index, or the end of this log. */
+    /**
+     * Replies false with a conflict hint (end of §5.3): the conflicting term and its first index or, if this log is too
+     * short, the index after its last entry.
+     */
     private AppendEntriesReply conflictReply(long prevLogIndex) {
         if (prevLogIndex > log.lastIndex()) {
             return Replies.appendEntriesConflict(currentTerm, 0, log.lastIndex() + 1);
@@ -287,7 +290,8 @@ final class RaftNode implements Raft {
             log.resetTo(lastIncludedIndex, lastIncludedTerm);
             persistent.resetTo(lastIncludedIndex, lastIncludedTerm);
         }
-        // InstallSnapshot 8: reset the state machine (deviation: after 6, too, as lastApplied < lastIncludedIndex)
+        // InstallSnapshot 8: reset the state machine. Deviation: the paper stops after rule 6, but the state machine
+        // needs the snapshot in that case too, because lastApplied < lastIncludedIndex
         stateMachine.install(lastIncludedIndex, SnapshotReceiver.KEYSPACE);
         snapshotReceiver.discard();
         commitIndex = lastIncludedIndex;
@@ -532,8 +536,9 @@ final class RaftNode implements Raft {
 
     // region 1B
     /**
-     * Sends new entries to the followers. A timer without a delay fires after the requests that have already arrived,
-     * so their commands share one AppendEntries and one sync on each follower.
+     * Sends new entries to the followers. If proposals are batched, a timer without a delay sends them. It fires after
+     * the client requests that have already arrived, so their commands share one AppendEntries and one fsync on each
+     * follower.
      */
     private void replicateProposals(Leader leader) {
         if (options.batchProposals()) {
@@ -649,9 +654,9 @@ final class RaftNode implements Raft {
 
     // region 1D
     /**
-     * Compacts the log as the service has requested. Deviation: a leader defers this while a follower receives a
-     * snapshot or catches up after it. If the entries after the snapshot were removed, the follower would need another
-     * snapshot.
+     * Compacts the log as requested by {@link #compact}. Deviation: a leader defers compaction while a follower
+     * receives a snapshot or catches up after it. If the entries after the snapshot were removed, the follower would
+     * need another snapshot.
      */
     private void runDeferredCompactions() {
         if (deferredCompactions.isEmpty()) {

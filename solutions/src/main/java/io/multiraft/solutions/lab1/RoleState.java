@@ -99,7 +99,7 @@ sealed interface RoleState {
         }
 
         // endregion
-        /** matchIndex of all servers, including the leader itself, for which it is {@code lastIndex}. */
+        /** The matchIndex of each server, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {
             LongStream others = followers.stream().mapToLong(Progress::matchIndex);
             return LongStream.concat(LongStream.of(lastIndex), others).toArray();

@@ -31,7 +31,7 @@ final class SnapshotReceiver {
         this.storage = storage;
         try (Cursor leftovers = storage.scan(KEYSPACE)) {
             if (leftovers.hasNext()) {
-                discard(); // received before the restart
+                discard(); // a partial snapshot from before the restart
             }
         }
         // endregion

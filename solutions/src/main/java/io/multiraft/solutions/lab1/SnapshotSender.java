@@ -73,7 +73,7 @@ final class SnapshotSender implements AutoCloseable {
     }
 
     // endregion
-    /** Whether the current chunk has had no reply for so long, for example 200 ms, that it must be sent again. */
+    /** Whether the current chunk must be sent again, because no reply has arrived in time (for example in 200 ms). */
     boolean isOverdue(long nowMicros) {
         // region 1D | throw new TodoException("1D", "decide whether the current chunk must be sent again");
         return nowMicros - sentAtMicros > CHUNK_TIMEOUT_MICROS;

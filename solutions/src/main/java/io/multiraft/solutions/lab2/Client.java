@@ -40,7 +40,7 @@ final class Client implements KvClient {
     private long clientId;
     private long lastSequence;
 
-    /** The position of the presumed leader, which gets the next attempt. */
+    /** The position of the presumed leader in {@link #servers}. The next attempt goes to this server. */
     private int leaderIndex;
 
     /** A command that is queued or in progress. */
@@ -174,7 +174,10 @@ final class Client implements KvClient {
         }
     }
 
-    /** Follows a leader hint immediately, but a second hint in a row only with backoff: stale hints can be circular. */
+    /**
+     * Retries with the server that a leader hint names. The first hint is followed immediately. A second hint in a row
+     * is followed only after the backoff, because stale hints can form a cycle.
+     */
     private void followHint(PendingCommand pending, Attempt attempt) {
         if (attempt.followsHint()) {
             retryWithBackoff(pending, attempt);

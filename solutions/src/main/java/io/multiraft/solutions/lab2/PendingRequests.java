@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The requests that have not completed yet. A command waits until its log entry is applied, a read until a given index
- * is applied.
+ * The requests that have not completed yet. A command waits until its log entry is applied. A read waits until the log
+ * is applied up to its read index.
  *
  * <p>An index alone does not identify an entry: after a change of leader, a different entry can be committed at the
  * same index. Therefore all requests complete when leadership is lost ({@link #leadershipLost}), and an applied entry
@@ -96,7 +96,10 @@ final class PendingRequests {
         // endregion
     }
 
-    /** Makes {@code request} wait for {@code entry}, which Raft has accepted and perhaps applied at {@code index}. */
+    /**
+     * Makes {@code request} wait for {@code entry}, which Raft has accepted at {@code index}. If that index has already
+     * been applied during the proposal, the request completes immediately.
+     */
     void addProposal(long index, ByteString entry, PendingRequest request) {
         // region 2A | throw new TodoException("2A", "remember which request waits for the entry at this index");
         AppliedEntry applied = appliedDuringPropose.get(index);
@@ -120,7 +123,7 @@ final class PendingRequests {
 
     /**
      * Called when {@code entry} was applied at {@code index}. Completes the request that waits for this index: with
-     * {@code outcome} if it waits for this entry, and otherwise with {@link Outcome.NotLeader}.
+     * {@code outcome} if {@code entry} is the one that was proposed for it, otherwise with {@link Outcome.NotLeader}.
      */
     void entryApplied(long index, ByteString entry, Outcome outcome) {
         // region 2A | throw new TodoException("2A", "complete the request that waits for this entry");

@@ -13,9 +13,10 @@ import java.util.Optional;
 
 /**
  * The client sessions, which ensure that each command is executed only once. A client has one session in each
- * {@linkplain io.multiraft.service.Application#sessionScope scope}. It contains the sequence number of the client's
- * last executed command and the reply to it. One command is enough, because a client has at most one command in
- * progress. Sessions are stored with the application's data, so that they survive restarts and are part of snapshots.
+ * {@linkplain io.multiraft.service.Application#sessionScope scope}. A session contains the sequence number of the
+ * client's last executed command and the reply to that command. Earlier commands need not be remembered, because a
+ * client has at most one command in progress. Sessions are stored with the application's data, so that they survive
+ * restarts and are part of snapshots.
  */
 final class Sessions {
     // region 2B
@@ -66,7 +67,8 @@ final class Sessions {
     }
 
     /**
-     * Adds a session that another group's {@link #scan} returned. If the client already has one, the newer one stays.
+     * Adds a session that another group's {@link #scan} returned. If the client already has a session in this scope,
+     * the one with the higher sequence number is kept.
      */
     void merge(long scope, StoredRecord session) {
         // region 2B | throw new TodoException("2B", "add the session, unless the existing one is newer");

@@ -67,7 +67,7 @@ final class CommandValidator {
     /**
      * Checks one group of a Join.
      *
-     * @param namedGids the gids that the command has named so far; the method adds that of {@code group}
+     * @param namedGids the gids that the command has named so far; the method adds the gid of {@code group}
      * @param gidByAddress the gid that each known address belongs to; the method adds the addresses of {@code group}
      */
     private static Optional<String> checkNewGroup(

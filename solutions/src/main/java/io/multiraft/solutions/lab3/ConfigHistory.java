@@ -30,11 +30,11 @@ final class ConfigHistory {
     }
 
     /**
-     * Checks that the server that received a command was started with the cluster's number of buckets. The first
-     * command that contains a number determines the cluster's number permanently, even if the command is refused.
+     * Compares the number of buckets in a command with the cluster's number. The first command that contains a number
+     * of buckets determines the cluster's number permanently, even if that command is refused.
      *
-     * @param commandBuckets the number of buckets with which that server was started, as stored in the command; 0 if
-     *     the command does not contain it
+     * @param commandBuckets the number of buckets in the command; 0 if it contains none. The server that receives a
+     *     command from a client writes its own number into the command.
      * @return the reason why the command is refused; empty if the numbers match
      * @throws WrongNumberOfBucketsException if this server was started with a different number than the cluster has
      */

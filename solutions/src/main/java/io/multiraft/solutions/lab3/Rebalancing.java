@@ -31,7 +31,7 @@ final class Rebalancing implements Rebalancer {
         }
         SortedMap<Long, Integer> remainingQuotas = quotas(buckets, gids);
         List<Long> owners = new ArrayList<>(buckets.size());
-        // keep each bucket at its owner while the owner's quota lasts ...
+        // leave each bucket with its owner until the owner has reached its quota ...
         buckets.forEach(gid -> owners.add(takeFromQuota(remainingQuotas, gid) ? gid : Config.UNASSIGNED));
         // ... and assign the other buckets to the groups that have not reached their quotas
         Iterator<Long> newOwners = remainingQuotas.entrySet().stream()
@@ -61,7 +61,7 @@ final class Rebalancing implements Rebalancer {
         return quotas;
     }
 
-    /** Reduces the remaining quota of {@code gid} by one. Returns false if there is none. */
+    /** Reduces the remaining quota of {@code gid} by one. Returns false if the group has no quota left. */
     private static boolean takeFromQuota(SortedMap<Long, Integer> remainingQuotas, Long gid) {
         int remaining = remainingQuotas.getOrDefault(gid, 0);
         if (remaining > 0) {

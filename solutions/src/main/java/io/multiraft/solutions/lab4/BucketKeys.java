@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.storage.Keys;
 
 /**
- * Maps the key of a client to a storage key: the prefix {@code bucket/}, the id of the bucket in eight bytes, a
+ * Maps a key that a client uses to a storage key: the prefix {@code bucket/}, the id of the bucket in eight bytes, a
  * separator, and the client's key. All ids have the same length, so two buckets never share a storage key, whatever
  * bytes the clients' keys contain. The keys of a bucket are contiguous, so it can be scanned and deleted as one range.
  */
@@ -33,7 +33,7 @@ final class BucketKeys {
         // endregion
     }
 
-    /** The client's key that {@link #of} has converted to {@code storageKey}. */
+    /** Extracts the client's key from {@code storageKey}; the inverse of {@link #of}. */
     static ByteString clientKey(ByteString storageKey) {
         // region 4A | throw new TodoException("4A", "extract the client's key from a storage key");
         return storageKey.substring(CLIENT_KEY_OFFSET);

@@ -15,15 +15,15 @@ import java.util.Optional;
  * separately; see {@link BucketView}.
  *
  * <p>A group adopts every configuration in order, even those that do not concern it. It therefore knows the last owner
- * of each bucket that no group owns, and does not have to search older configurations when it gains such a bucket.
+ * of each unassigned bucket, and does not have to search older configurations when it gains such a bucket.
  *
  * @param version version of the configuration with which the group last gained or lost the bucket; without meaning if
  *     the status is {@code ABSENT}
  * @param frozenCopy the copy that the group keeps for the new owner after it has lost the bucket. If the group gains
- *     the bucket again and must pull newer data, the first chunk replaces the copy: by then, the new owner has
- *     received all of it.
- * @param previousOwner the group that has the data if the status is {@code PULLING}; the last owner if no group owns
- *     the bucket now, unless that was this group; otherwise empty
+ *     the bucket again and must pull newer data, the first chunk replaces the copy. This is safe: newer data can
+ *     be pulled only after the new owner has received the whole copy.
+ * @param previousOwner if the status is {@code PULLING}, the group that has the data. If the bucket is unassigned and
+ *     its last owner was another group, that group. Otherwise empty.
  * @param cursor if the status is {@code PULLING}, where the next chunk begins; empty for the first chunk
  */
 record BucketMetadata(

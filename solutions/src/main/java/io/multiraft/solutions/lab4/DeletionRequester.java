@@ -42,8 +42,8 @@ final class DeletionRequester {
     }
 
     /**
-     * Sends a Delete request for each pending deletion, unless an attempt is in progress or the previous owner is at
-     * its limit of concurrent requests.
+     * Sends a Delete request for each pending deletion, unless an attempt is in progress or the limit of concurrent
+     * requests to the previous owner has been reached.
      */
     void sendRequests() {
         // region 4D |

@@ -93,8 +93,8 @@ final class GroupState {
     }
 
     /**
-     * The metadata of the buckets that the group owns or has data of, and of those whose previous owner it must
-     * remember; in ascending order of their ids.
+     * The stored metadata, in ascending order of bucket ids. A bucket is included if the group owns it, has data of it,
+     * or must remember its previous owner.
      */
     Stream<BucketMetadata> buckets() {
         return buckets.values().stream();
@@ -123,7 +123,7 @@ final class GroupState {
         }
     }
 
-    /** Updates the cache, but leaves a complete bucket in {@link #bucketsToPull}; {@link #install} removes it. */
+    /** Updates the cache. Only adds to {@link #bucketsToPull}; {@link #install} removes a bucket once it is pulled. */
     private void cache(BucketMetadata bucket) {
         buckets.put(bucket.id(), bucket);
         if (bucket.is(BucketStatus.PULLING)) {
@@ -162,7 +162,10 @@ final class GroupState {
         // endregion
     }
 
-    /** The addresses of the previous owner's servers. If it has left, those that it had when it lost the bucket. */
+    /**
+     * The addresses of the previous owner's servers. If that group has left the cluster, returns the addresses that it
+     * had when it lost the bucket.
+     */
     List<Address> addressesOf(PreviousOwner owner) {
         return curConfig.groups().getOrDefault(owner.gid(), owner.addresses());
     }

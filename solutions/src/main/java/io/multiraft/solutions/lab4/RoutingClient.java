@@ -56,7 +56,7 @@ final class RoutingClient implements KvClient {
     /** By gid: the presumed leader of each group, which receives the next request. */
     private final Map<Long, Address> leaders = new HashMap<>();
 
-    /** A command without a result, and the state of its execution. */
+    /** A command that is queued or in progress. */
     private static final class PendingCommand {
         private final KvCommand command;
         private final Consumer<KvResult> onResult;
@@ -155,8 +155,8 @@ final class RoutingClient implements KvClient {
     }
 
     /**
-     * Caches {@code found} if it is newer. In this case, the current command is retried immediately if it is waiting
-     * for its next attempt.
+     * Caches {@code found} if it is newer than the cached configuration. A command that is waiting for its next attempt
+     * is then retried immediately.
      */
     private void updateConfig(Config found) {
         if (config.isEmpty() || found.version() > config.get().version()) {
@@ -196,7 +196,7 @@ final class RoutingClient implements KvClient {
         });
     }
 
-    /** Retries, and refreshes the configuration: if the group has left the cluster, another group owns the bucket. */
+    /** Retries. Also refreshes the configuration, because a group that does not reply may have left the cluster. */
     private void attemptTimedOut(PendingCommand pending, Attempt attempt) {
         Route route = attempt.route();
         pending.lastError = route.server() + " of group " + route.gid() + " did not reply within "
@@ -263,7 +263,7 @@ final class RoutingClient implements KvClient {
         }
     }
 
-    /** Retries the command when the backoff since the previous attempt has passed. */
+    /** Retries the command as soon as the backoff has elapsed since {@code previous} was sent. */
     private void retryWithBackoff(PendingCommand pending, Attempt previous) {
         Duration remainingBackoff = options.backoff().minus(elapsedSince(previous));
         scheduleRetry(pending, remainingBackoff.isNegative() ? Duration.ZERO : remainingBackoff);

@@ -175,8 +175,8 @@ final class ShardKv implements ShardMember {
     // endregion
     /**
      * Proposes a no-op, at most once per term, if the log contains entries that have not been applied. A leader commits
-     * entries of earlier terms only together with an entry of its own term (Raft §5.4.2), and it is possible that no
-     * client sends a command.
+     * entries of earlier terms only together with an entry of its own term (Raft §5.4.2). Without the no-op, these
+     * entries would stay uncommitted until a client happens to send a command.
      */
     void proposeNoOpIfNeeded() {
         // region 4B |

@@ -20,7 +20,7 @@ class InflightsTest {
     }
 
     @Test
-    void aMatchRemovesTheRequestsThatItCoversCompletely() {
+    void aRequestIsRemovedOnlyWhenAllItsEntriesAreAcknowledged() {
         inflights.add(3);
         inflights.add(5);
         inflights.add(9);

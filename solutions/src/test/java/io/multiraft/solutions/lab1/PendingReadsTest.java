@@ -29,11 +29,11 @@ class PendingReadsTest {
 
     @Test
     void repliesToRequestsSentBeforeTheRoundDoNotCount() {
-        long before = reads.round();
+        long earlierRound = reads.round();
         reads.add(results::add);
         reads.beginRound(7);
-        reads.confirm(N2, before);
-        reads.confirm(N3, before);
+        reads.confirm(N2, earlierRound);
+        reads.confirm(N3, earlierRound);
         assertThat(results).isEmpty();
     }
 

@@ -17,7 +17,7 @@ class ProgressTest {
     // ---- probe: one request at a time ------------------------------------------------------------------------------
 
     @Test
-    void aNewLeaderBeginsAfterItsLastEntryAndWaitsForTheReplyToItsFirstRequest() {
+    void aNewLeaderProbesAfterItsLastEntryAndPausesUntilTheReply() {
         Progress follower = new Progress(PEER, 10);
         assertThat(follower.matchIndex()).isZero();
         assertThat(follower.nextIndex()).isEqualTo(11);
@@ -96,8 +96,8 @@ class ProgressTest {
 
     @Test
     void onlyLostEntriesAreSentAgain() {
-        Progress follower =
-                followerWithRequestsInFlight(3); // the last one is lost, so the follower rejects a heartbeat
+        Progress follower = followerWithRequestsInFlight(3);
+        // the last request is lost, so the follower rejects a heartbeat
         follower.recordRejection(3, 3);
         assertThat(follower.nextIndex()).isEqualTo(3);
         assertThat(follower.isPaused()).isFalse();

@@ -30,7 +30,7 @@ class RaftLogTest {
         private final List<Long> terms = new ArrayList<>();
         private int compactedIndex;
 
-        long last() {
+        long lastIndex() {
             return terms.size();
         }
 
@@ -39,11 +39,17 @@ class RaftLogTest {
         }
     }
 
+    private static final int APPEND = 0;
+    private static final int TRUNCATE = 1;
+    private static final int COMPACT = 2;
+    private static final int INSTALL_SNAPSHOT = 3;
+
     private record Step(int kind, int argument) {}
 
     @Provide
     Arbitrary<List<Step>> histories() {
-        Arbitrary<Integer> kind = Arbitraries.frequency(Tuple.of(8, 0), Tuple.of(2, 1), Tuple.of(2, 2), Tuple.of(1, 3));
+        Arbitrary<Integer> kind = Arbitraries.frequency(
+                Tuple.of(8, APPEND), Tuple.of(2, TRUNCATE), Tuple.of(2, COMPACT), Tuple.of(1, INSTALL_SNAPSHOT));
         return Combinators.combine(kind, Arbitraries.integers().between(0, 200))
                 .as(Step::new)
                 .list()
@@ -58,10 +64,10 @@ class RaftLogTest {
             applyStep(step, log, model);
             assertThat(log.compactedIndex()).isEqualTo(model.compactedIndex);
             assertThat(log.compactedTerm()).isEqualTo(model.term(model.compactedIndex));
-            assertThat(log.lastIndex()).isEqualTo(model.last());
-            assertThat(log.lastTerm()).isEqualTo(model.term(model.last()));
+            assertThat(log.lastIndex()).isEqualTo(model.lastIndex());
+            assertThat(log.lastTerm()).isEqualTo(model.term(model.lastIndex()));
         }
-        for (long index = model.compactedIndex; index <= model.last(); index++) {
+        for (long index = model.compactedIndex; index <= model.lastIndex(); index++) {
             assertThat(log.term(index)).isEqualTo(model.term(index));
             assertThat(log.matches(index, model.term(index))).isTrue();
             assertThat(log.matches(index, model.term(index) + 1)).isFalse();
@@ -70,30 +76,30 @@ class RaftLogTest {
 
     /** Appends an entry, truncates or compacts the log, or replaces it by a snapshot. */
     private static void applyStep(Step step, RaftLog log, Model model) {
-        int entriesInLog = (int) model.last() - model.compactedIndex;
+        int entriesInLog = (int) model.lastIndex() - model.compactedIndex;
         switch (step.kind()) {
-            case 0 -> {
-                long term = Math.max(1, model.term(model.last())) + step.argument() % 3;
+            case APPEND -> {
+                long term = Math.max(1, model.term(model.lastIndex())) + step.argument() % 3;
                 log.append(entry(term, 1));
                 model.terms.add(term);
             }
-            case 1 -> {
+            case TRUNCATE -> {
                 if (entriesInLog > 0) {
                     int index = model.compactedIndex + 1 + step.argument() % entriesInLog;
                     log.truncateFrom(index);
                     model.terms.subList(index - 1, model.terms.size()).clear();
                 }
             }
-            case 2 -> {
+            case COMPACT -> {
                 if (entriesInLog > 0) {
                     model.compactedIndex += 1 + step.argument() % entriesInLog;
                     log.compactTo(model.compactedIndex);
                 }
             }
             default -> {
-                long index = model.last() + 1 + step.argument();
-                long term = model.term(model.last()) + 1;
-                while (model.last() < index) {
+                long index = model.lastIndex() + 1 + step.argument();
+                long term = model.term(model.lastIndex()) + 1;
+                while (model.lastIndex() < index) {
                     model.terms.add(term);
                 }
                 model.compactedIndex = (int) index;
@@ -152,7 +158,7 @@ class RaftLogTest {
 
     // ---- conflicts between logs (Figure 7 and the end of §5.3) -----------------------------------------------------
 
-    /** The terms of two logs: of their common entries, and of those that follow at the leader and at the follower. */
+    /** The entry terms of two logs: their common prefix, the leader's suffix and the follower's suffix. */
     private record Logs(List<Integer> common, List<Integer> leader, List<Integer> follower) {}
 
     /** Diverged logs as Raft can produce them: after the common part, they have no term in common. */
@@ -191,9 +197,9 @@ class RaftLogTest {
         long nextIndex = leader.lastIndex() + 1;
         int rejections = 0;
         while (rejects(follower, nextIndex - 1, leader)) {
-            long retry = nextIndexFromHint(leader, follower, nextIndex - 1);
-            assertThat(retry).isLessThan(nextIndex).isGreaterThan(0);
-            nextIndex = retry;
+            long newNextIndex = nextIndexFromHint(leader, follower, nextIndex - 1);
+            assertThat(newNextIndex).isLessThan(nextIndex).isGreaterThan(0);
+            nextIndex = newNextIndex;
             rejections++;
         }
         assertThat(nextIndex).isEqualTo(lastCommonIndex + 1);

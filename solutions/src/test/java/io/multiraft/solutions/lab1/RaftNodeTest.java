@@ -171,7 +171,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void theEntriesOfARequestFitTheSizeLimitAndALongCommandIsSentAlone() {
+    void onlyARequestWithASingleEntryMayExceedTheSizeLimit() {
         TinyCluster cluster = new TinyCluster(3, RaftOptions.DEFAULT.withMaxPayloadBytes(1000));
         IntStream.rangeClosed(1, 3).forEach(cluster::boot);
         cluster.run(1000);
@@ -286,7 +286,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void aFollowerThatHasCrashedIsSentAtMostOneMoreChunk() {
+    void atMostOneMoreChunkIsSentAfterAFollowerCrashes() {
         TinyCluster cluster = clusterWithLaggingFollower(60, 100);
         int lagging = cluster.follower();
         cluster.boot(lagging);
@@ -328,8 +328,8 @@ class RaftNodeTest {
             proposeAndCompact(cluster, 10);
             lengths.add(logLength(cluster));
         }
-        // the ninth call runs the oldest deferred compaction; its entries follow the snapshot, so the follower needs
-        // another snapshot, and nothing is deferred for it any more
+        // The ninth call runs the oldest deferred compaction, which removes entries after the snapshot. The follower
+        // now needs another snapshot anyway, so the leader stops deferring compactions.
         assertThat(lengths).containsExactly(10L, 20L, 30L, 40L, 50L, 60L, 70L, 80L, 80L, 0L);
     }
 

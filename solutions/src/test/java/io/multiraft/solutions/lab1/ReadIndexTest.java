@@ -29,7 +29,7 @@ class ReadIndexTest {
     @Test
     void aNewLeaderWaitsUntilAnEntryOfItsOwnTermIsCommitted() {
         cluster.boot(1);
-        appendFirstEntry(1, 2); // n2 may have committed entries in term 1 that n1 does not know
+        appendFirstEntry(1, 2); // n1 does not know whether n2, the leader of term 1, has committed this entry
         becomeLeader();
         read();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(2); // a no-op entry of its own term
@@ -46,10 +46,10 @@ class ReadIndexTest {
     void repliesToRequestsSentBeforeTheReadDoNotCount() {
         becomeLeaderWithACommittedEntry();
         cluster.run(60); // sends a heartbeat
-        SentRequest before = lastAppendEntriesTo(3);
+        SentRequest sentBeforeRead = lastAppendEntriesTo(3);
         read();
-        acknowledge(before);
-        acknowledge(requestSentWith(before, 2));
+        acknowledge(sentBeforeRead);
+        acknowledge(requestSentWith(sentBeforeRead, 2));
         assertThat(results).isEmpty();
         acknowledge(lastAppendEntriesTo(3));
         assertThat(results).containsExactly(new ReadIndex.Ready(1));

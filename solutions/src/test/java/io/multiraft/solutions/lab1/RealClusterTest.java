@@ -50,7 +50,7 @@ class RealClusterTest {
     private static final ByteString EMPTY = ByteString.EMPTY;
     private static final ByteString REJECTED = Keys.ofText("rejected");
 
-    /** Long timeouts, because the machine may be busy with other tests. */
+    /** A long heartbeat interval, and thus long election timeouts, because other tests may keep the machine busy. */
     private static final RaftOptions SLOW = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(100));
 
     @TempDir
@@ -119,7 +119,7 @@ class RealClusterTest {
         host.start(report -> new Member(group)).get(20, SECONDS);
     }
 
-    /** Proposes the numbers from {@code from} to {@code to - 1}, each of them until it has been applied. */
+    /** Proposes the numbers from {@code from} to {@code to - 1}. Retries each number until it has been applied. */
     private void proposeNumbers(int from, int to) throws Exception {
         int server = 0;
         for (int i = from; i < to; i++) {

@@ -55,7 +55,7 @@ class SingleServerTest {
 
     @Test
     void onlyACandidateWithAnUpToDateLogGetsAVote() {
-        appendEntries(2, 2, 0, 0, 0, 1, 1, 2);
+        appendEntries(2, 2, 0, 0, 0, entryTerms(1, 1, 2));
         assertThat(requestVote(3, 3, 2, 2).getVoteGranted()).isFalse();
         assertThat(requestVote(3, 3, 9, 1).getVoteGranted()).isFalse();
         assertThat(requestVote(3, 3, 3, 2).getVoteGranted()).isTrue();
@@ -64,7 +64,7 @@ class SingleServerTest {
 
     @Test
     void rejectingACandidateDoesNotResetTheElectionTimer() {
-        appendEntries(2, 2, 0, 0, 0, 1, 1, 2);
+        appendEntries(2, 2, 0, 0, 0, entryTerms(1, 1, 2));
         for (int i = 0; i < 8; i++) {
             cluster.run(50);
             requestVote(3, cluster.raft(1).status().term(), 0, 0);
@@ -76,16 +76,16 @@ class SingleServerTest {
 
     @Test
     void aStaleRequestRemovesNothing() {
-        appendEntries(2, 1, 0, 0, 0, 1, 1, 1);
-        assertThat(appendEntries(2, 1, 0, 0, 0, 1).getSuccess()).isTrue();
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1, 1));
+        assertThat(appendEntries(2, 1, 0, 0, 0, entryTerms(1)).getSuccess()).isTrue();
         assertThat(appendEntries(2, 1, 1, 1, 0).getSuccess()).isTrue();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(3);
     }
 
     @Test
     void aConflictingEntryIsRemovedWithAllThatFollowIt() {
-        appendEntries(2, 1, 0, 0, 0, 1, 1, 1, 1);
-        appendEntries(3, 2, 1, 1, 0, 2);
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1, 1, 1));
+        appendEntries(3, 2, 1, 1, 0, entryTerms(2));
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(2);
         restart();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(2);
@@ -94,17 +94,17 @@ class SingleServerTest {
 
     @Test
     void commitIndexDoesNotPassTheLastNewEntry() {
-        appendEntries(2, 1, 0, 0, 0, 1, 1, 1);
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1, 1));
         appendEntries(3, 2, 1, 1, 3);
         assertThat(cluster.raft(1).status().commitIndex()).isEqualTo(1);
-        appendEntries(3, 2, 1, 1, 3, 2);
+        appendEntries(3, 2, 1, 1, 3, entryTerms(2));
         assertThat(cluster.raft(1).status().commitIndex()).isEqualTo(2);
         assertThat(cluster.commands(1)).hasSize(2);
     }
 
     @Test
     void aRejectionCarriesAConflictHint() {
-        appendEntries(2, 4, 0, 0, 0, 1, 2, 2, 2, 4);
+        appendEntries(2, 4, 0, 0, 0, entryTerms(1, 2, 2, 2, 4));
         assertThat(appendEntries(3, 5, 4, 3, 0)).isEqualTo(Replies.appendEntriesConflict(5, 2, 2));
         assertThat(appendEntries(3, 5, 9, 5, 0)).isEqualTo(Replies.appendEntriesConflict(5, 0, 6));
         assertThat(appendEntries(2, 4, 0, 0, 0)).isEqualTo(Replies.appendEntries(5, false));
@@ -124,7 +124,7 @@ class SingleServerTest {
 
     @Test
     void aSnapshotRetainsTheEntriesAfterItsLastIncludedEntry() {
-        appendEntries(2, 1, 0, 0, 0, 1, 1, 1, 1);
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1, 1, 1));
         assertThat(installSnapshot(2, 1, 2, 1).getDone()).isTrue();
         assertThat(cluster.raft(1).status().firstIndex()).isEqualTo(3);
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(4);
@@ -136,7 +136,7 @@ class SingleServerTest {
 
     @Test
     void aSnapshotReplacesAConflictingLog() {
-        appendEntries(2, 1, 0, 0, 0, 1, 1, 1, 1);
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1, 1, 1));
         assertThat(installSnapshot(3, 2, 2, 2).getDone()).isTrue();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(2);
         restart();
@@ -147,7 +147,7 @@ class SingleServerTest {
 
     @Test
     void aStaleSnapshotChangesNothing() {
-        appendEntries(2, 1, 0, 0, 3, 1, 1, 1, 1);
+        appendEntries(2, 1, 0, 0, 3, entryTerms(1, 1, 1, 1));
         assertThat(installSnapshot(2, 1, 2, 1)).isEqualTo(Replies.installSnapshot(1, 0, true));
         assertThat(cluster.raft(1).status().firstIndex()).isEqualTo(1);
         assertThat(cluster.commands(1)).hasSize(3);
@@ -157,9 +157,10 @@ class SingleServerTest {
     @Test
     void entriesThatTheSnapshotCoversAreSkipped() {
         installSnapshot(2, 1, 3, 1);
-        assertThat(appendEntries(2, 1, 0, 0, 0, 1, 1).getSuccess()).isTrue();
+        assertThat(appendEntries(2, 1, 0, 0, 0, entryTerms(1, 1)).getSuccess()).isTrue();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(3);
-        assertThat(appendEntries(2, 1, 1, 1, 0, 1, 1, 1, 1).getSuccess()).isTrue();
+        assertThat(appendEntries(2, 1, 1, 1, 0, entryTerms(1, 1, 1, 1)).getSuccess())
+                .isTrue();
         assertThat(cluster.raft(1).status().lastIndex()).isEqualTo(5);
         assertThat(cluster.raft(1).status().lastApplied()).isEqualTo(3);
     }
@@ -188,7 +189,7 @@ class SingleServerTest {
 
     @Test
     void anEntryOfAnEarlierTermIsCommittedOnlyTogetherWithOneOfTheCurrentTerm() {
-        appendEntries(2, 1, 0, 0, 0, 1);
+        appendEntries(2, 1, 0, 0, 0, entryTerms(1));
         long term = becomeLeader();
         acknowledgeLast();
         assertThat(cluster.raft(1).status().commitIndex()).isZero();
@@ -215,7 +216,7 @@ class SingleServerTest {
         long earlierTerm = becomeLeader();
         propose("a");
         SentRequest stale = lastSentToN3(RaftServiceGrpc.getAppendEntriesMethod());
-        appendEntries(2, earlierTerm + 1, 0, 0, 0, (int) earlierTerm + 1);
+        appendEntries(2, earlierTerm + 1, 0, 0, 0, entryTerms((int) earlierTerm + 1));
         becomeLeader();
         propose("b");
         cluster.reply(stale, Replies.appendEntries(earlierTerm, true));
@@ -262,6 +263,11 @@ class SingleServerTest {
         return cluster.call(1, RaftServiceGrpc.getAppendEntriesMethod(), request.build());
     }
 
+    /** Returns its arguments. It marks which numbers in a call of {@link #appendEntries} are entry terms. */
+    private static int[] entryTerms(int... terms) {
+        return terms;
+    }
+
     /** Sends a snapshot in one chunk to n1, in the name of {@code leader}. */
     private InstallSnapshotReply installSnapshot(int leader, long term, long lastIncludedIndex, long lastIncludedTerm) {
         return cluster.call(
@@ -288,7 +294,7 @@ class SingleServerTest {
         cluster.on(1, raft -> raft.propose(ByteString.copyFromUtf8(command)));
     }
 
-    /** Lets n1 win an election and returns its term. */
+    /** Lets n1 win an election and returns the new term. */
     private long becomeLeader() {
         cluster.run(500);
         SentRequest request = lastSentToN3(RaftServiceGrpc.getRequestVoteMethod());

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@link SnapshotSender} and {@link SnapshotReceiver} together. */
 class SnapshotTransferTest {
+    private static final long NOW_MICROS = 0;
     private static final Address LEADER = new Address("n1");
 
     private final MemoryStorage source = new MemoryStorage(MemoryStorage.Image.EMPTY);
@@ -36,7 +37,7 @@ class SnapshotTransferTest {
         fill(sizes);
         SnapshotSender sender = sender(7, maxBytes);
         for (int number = 0; ; number++) {
-            InstallSnapshotRequest chunk = sender.chunkToSend(0);
+            InstallSnapshotRequest chunk = sender.chunkToSend(NOW_MICROS);
             assertThat(chunk.getSerializedSize() <= maxBytes + 40 || chunk.getRecordsCount() == 1)
                     .isTrue();
             boolean complete = receiver.accept(chunk);
@@ -57,17 +58,17 @@ class SnapshotTransferTest {
     void aRestartedReceiverStartsAgainWithTheFirstChunk() {
         fill(List.of(50, 50, 50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.accept(sender.chunkToSend(0));
+        receiver.accept(sender.chunkToSend(NOW_MICROS));
         sender.moveTo(receiver.nextOffset());
-        receiver.accept(sender.chunkToSend(0));
+        receiver.accept(sender.chunkToSend(NOW_MICROS));
         sender.moveTo(receiver.nextOffset());
 
         SnapshotReceiver restarted = new SnapshotReceiver(target);
         assertThat(received()).isEmpty();
-        assertThat(restarted.accept(sender.chunkToSend(0))).isFalse();
+        assertThat(restarted.accept(sender.chunkToSend(NOW_MICROS))).isFalse();
         assertThat(restarted.nextOffset()).isZero();
         sender.moveTo(0);
-        while (!restarted.accept(sender.chunkToSend(0))) {
+        while (!restarted.accept(sender.chunkToSend(NOW_MICROS))) {
             sender.moveTo(restarted.nextOffset());
         }
         assertThat(received()).hasSize(4);
@@ -77,22 +78,22 @@ class SnapshotTransferTest {
     void aChunkOfAnotherSnapshotDiscardsThePartialSnapshot() {
         fill(List.of(50, 50));
         SnapshotSender first = sender(7, 60);
-        receiver.accept(first.chunkToSend(0));
+        receiver.accept(first.chunkToSend(NOW_MICROS));
         first.moveTo(1);
 
         fill(List.of(50, 50, 50));
         SnapshotSender second = sender(9, 60);
-        assertThat(receiver.accept(second.chunkToSend(0))).isFalse();
+        assertThat(receiver.accept(second.chunkToSend(NOW_MICROS))).isFalse();
         assertThat(received()).hasSize(1);
-        assertThat(receiver.accept(first.chunkToSend(0))).isFalse();
+        assertThat(receiver.accept(first.chunkToSend(NOW_MICROS))).isFalse();
         assertThat(receiver.nextOffset()).isZero();
         assertThat(received()).isEmpty();
     }
 
     @Test
-    void aPartialSnapshotIsRemovedWhenItsEntriesAreCommitted() {
+    void aPartialSnapshotIsDiscardedWhenTheLogHasCaughtUp() {
         fill(List.of(50, 50));
-        receiver.accept(sender(7, 60).chunkToSend(0));
+        receiver.accept(sender(7, 60).chunkToSend(NOW_MICROS));
         receiver.discardIfCaughtUp(6);
         assertThat(received()).hasSize(1);
         receiver.discardIfCaughtUp(7);
@@ -103,25 +104,25 @@ class SnapshotTransferTest {
     void aSnapshotIsNotAffectedByLaterWrites() {
         fill(List.of(50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.accept(sender.chunkToSend(0));
+        receiver.accept(sender.chunkToSend(NOW_MICROS));
         source.write(
                 Durability.RELAXED,
                 WriteBatch.builder().clear(StateMachine.KEYSPACE).build());
         sender.moveTo(receiver.nextOffset());
-        assertThat(receiver.accept(sender.chunkToSend(0))).isTrue();
+        assertThat(receiver.accept(sender.chunkToSend(NOW_MICROS))).isTrue();
         assertThat(received()).hasSize(2);
     }
 
     @Test
     void anEmptySnapshotIsASingleChunk() {
-        assertThat(receiver.accept(sender(7, 60).chunkToSend(0))).isTrue();
+        assertThat(receiver.accept(sender(7, 60).chunkToSend(NOW_MICROS))).isTrue();
     }
 
     @Test
     void aSenderRecognisesItsCurrentChunk() {
         fill(List.of(50, 50));
         SnapshotSender sender = sender(7, 60);
-        InstallSnapshotRequest first = sender.chunkToSend(0);
+        InstallSnapshotRequest first = sender.chunkToSend(NOW_MICROS);
         assertThat(sender.isCurrentChunk(first)).isTrue();
         sender.moveTo(1);
         assertThat(sender.isCurrentChunk(first)).isFalse();

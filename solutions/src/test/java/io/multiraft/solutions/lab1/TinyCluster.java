@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 
 /**
  * A Raft group in virtual time, see {@link SimulatedProcesses}. A test can play the members that are not booted:
- * requests to them are recorded in {@link #sent}, and {@link #reply} replies to them.
+ * it finds the requests to these members in {@link #sent}, and answers each request with {@link #reply}.
  */
 final class TinyCluster {
 
@@ -57,7 +57,7 @@ final class TinyCluster {
             members.put(address, member);
             processes.add(address, () -> member);
         });
-        dropRequests(request -> false);
+        dropRequests(request -> false); // drops nothing, but starts recording the requests
     }
 
     /** A group of {@code size} members, all of them booted. */
@@ -73,7 +73,7 @@ final class TinyCluster {
 
     // ---- events and faults -----------------------------------------------------------------------------------------
 
-    /** Sets an action that is called during each {@link StateMachine#apply}, with the index. */
+    /** Sets an action that is called during each {@link StateMachine#apply}, with the index of the entry. */
     void duringApply(BiConsumer<Raft, Long> action) {
         duringApply = action;
     }

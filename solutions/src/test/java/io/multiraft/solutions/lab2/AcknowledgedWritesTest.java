@@ -87,7 +87,7 @@ class AcknowledgedWritesTest {
                 .thenComposeAsync(done -> writeRemaining(cluster, client, remaining - 1, acknowledged));
     }
 
-    /** Called as soon as a write has a result, before later syncs can hide a violation. */
+    /** Called as soon as a write has a result, before a later sync can hide that the write was not on disk. */
     private void checkIsSynced(String token, KvResult result, AtomicLong acknowledged) {
         if (result instanceof KvResult.Done) {
             acknowledged.incrementAndGet();

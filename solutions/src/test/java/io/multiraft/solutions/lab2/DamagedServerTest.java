@@ -85,7 +85,7 @@ class DamagedServerTest {
             for (int trial = 0; trial < TRIALS; trial++) {
                 Path damagedFolder = folder.resolve("trial-" + trial);
                 copy(folder.resolve("server-" + DAMAGED_SERVER), damagedFolder);
-                damage(lastLog(damagedFolder.resolve(random.nextBoolean() ? "log" : "db")), random);
+                damage(lastLogFile(damagedFolder.resolve(random.nextBoolean() ? "log" : "db")), random);
                 Optional<DurableStorage> disk = tryToOpen(engine, damagedFolder);
                 refused += disk.isPresent() ? 0 : 1;
                 if (disk.isPresent()) {
@@ -186,7 +186,7 @@ class DamagedServerTest {
         }
     }
 
-    /** The hashes of all files except the lock file, which changes whenever it is acquired. */
+    /** The hashes of all files except the lock file, which changes whenever the lock is acquired. */
     private static Map<String, Integer> hashes(Path path) throws IOException {
         Map<String, Integer> hashes = new TreeMap<>();
         for (Path file : files(path)) {
@@ -205,7 +205,7 @@ class DamagedServerTest {
         }
     }
 
-    private static Path lastLog(Path path) throws IOException {
+    private static Path lastLogFile(Path path) throws IOException {
         return files(path).stream()
                 .filter(file -> file.toString().endsWith(".log"))
                 .max(Path::compareTo)

@@ -25,9 +25,10 @@ final class FakeRaft implements Raft {
     /** The log; the first entry has index {@code firstIndex}. */
     final List<ByteString> log = new ArrayList<>();
 
+    /** The callback of each call of {@link #readIndex}; the test calls it to confirm or fail the read. */
     final List<Consumer<ReadIndex>> reads = new ArrayList<>();
 
-    /** The index of each call to {@link #compact}. */
+    /** The index that was passed to each call of {@link #compact}. */
     final List<Long> compactions = new ArrayList<>();
 
     /** If true, {@link #propose} commits the entry before it returns, as in a single-member group. */

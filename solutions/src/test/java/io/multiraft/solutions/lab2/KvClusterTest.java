@@ -58,7 +58,7 @@ class KvClusterTest {
         assertThat(cluster.status(cluster.leader().orElseThrow()).lastIndex()).isEqualTo(before);
     }
 
-    /** Several clients append numbered marks to the same value while messages are lost and leaders crash. */
+    /** Several clients append numbered tokens to the same value while messages are lost and leaders crash. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void everyAppendIsExecutedExactlyOnceDespiteLossesCrashesAndSnapshots(long seed) {
@@ -77,14 +77,14 @@ class KvClusterTest {
         cluster.setFaultRates(0, 0);
         cluster.runFor(60_000);
 
-        assertThat(clients).allMatch(client -> client.done == APPENDS_PER_CLIENT);
+        assertThat(clients).allMatch(client -> client.completedAppends == APPENDS_PER_CLIENT);
         List<KvResult> reads = new ArrayList<>();
         cluster.execute(cluster.addClient("reader"), command(Operation.GET, ""), reads::add);
         cluster.runFor(1_000);
         String text = ((KvResult.Found) reads.get(0)).value().toStringUtf8();
         for (AppendingClient client : clients) {
             List<String> appended = List.of(text.split(" ")).stream()
-                    .filter(mark -> mark.startsWith(client.name))
+                    .filter(token -> token.startsWith(client.name))
                     .toList();
             assertThat(appended)
                     .isEqualTo(IntStream.range(0, APPENDS_PER_CLIENT)
@@ -98,7 +98,7 @@ class KvClusterTest {
     private final class AppendingClient {
         private final String name;
         private final Address address;
-        private int done;
+        private int completedAppends;
 
         AppendingClient(String name) {
             this.name = name;
@@ -106,10 +106,10 @@ class KvClusterTest {
         }
 
         void appendRemaining() {
-            cluster.execute(address, command(Operation.APPEND, name + done + " "), result -> {
+            cluster.execute(address, command(Operation.APPEND, name + completedAppends + " "), result -> {
                 assertThat(result).isEqualTo(new KvResult.Done());
-                done++;
-                if (done < APPENDS_PER_CLIENT) {
+                completedAppends++;
+                if (completedAppends < APPENDS_PER_CLIENT) {
                     appendRemaining();
                 }
             });

@@ -39,8 +39,8 @@ class ReplicaTest {
     private FakeRaft raft;
 
     /**
-     * Appends each command to a text and returns the text. Commands that start with "no" fail and are not recorded.
-     * Commands that start with "other" have another session scope.
+     * Appends each command to a text and returns the text. Commands that start with "no" fail, and their replies are
+     * not recorded in the session. Commands that start with "other" have session scope 1 instead of 0.
      */
     private static final class TextApplication implements Application<String> {
         private static final ByteString KEY = ByteString.copyFromUtf8("text");
@@ -88,7 +88,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aSingleMemberCompletesACommandWithinTheCall() {
+    void inASingleMemberGroupACommandCompletesBeforeSubmitReturns() {
         boot();
         raft.isSingleMember = true;
         submit(7, 1, "a");

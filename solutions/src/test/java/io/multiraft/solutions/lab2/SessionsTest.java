@@ -40,17 +40,17 @@ class SessionsTest {
     }
 
     @Property(seed = "20261125")
-    void clientsAndScopesAreDistinguishedByAll64Bits(@ForAll long id, @ForAll long other) {
-        Sessions separate = new Sessions(
+    void clientsAndScopesAreDistinguishedByAll64Bits(@ForAll long id, @ForAll long otherId) {
+        Sessions fresh = new Sessions(
                 new PrefixedStorage(new MemoryStorage(MemoryStorage.Image.EMPTY), "data", Keys.ofText("session/")));
-        separate.recordReply(7, id, 1, bytes("first"));
-        separate.recordReply(8, id, 2, bytes("second"));
-        if (other != id) {
-            separate.recordReply(7, other, 3, bytes("third"));
+        fresh.recordReply(7, id, 1, bytes("first"));
+        fresh.recordReply(8, id, 2, bytes("second"));
+        if (otherId != id) {
+            fresh.recordReply(7, otherId, 3, bytes("third"));
         }
-        assertThat(separate.find(7, id)).contains(session(1, "first"));
-        assertThat(separate.find(8, id)).contains(session(2, "second"));
-        assertThat(separate.find(id, 7).isPresent()).isEqualTo(id == 7);
+        assertThat(fresh.find(7, id)).contains(session(1, "first"));
+        assertThat(fresh.find(8, id)).contains(session(2, "second"));
+        assertThat(fresh.find(id, 7).isPresent()).isEqualTo(id == 7);
     }
 
     @Test

@@ -144,8 +144,8 @@ class StoreTest {
         } else if (command.getOperation() == Operation.DELETE) {
             return model.remove(key) == null ? error(ErrorCode.NO_SUCH_KEY) : ok("");
         }
-        String before = command.getOperation() == Operation.APPEND && old != null ? old : "";
-        String value = before + command.getValue().toStringUtf8();
+        String prefix = command.getOperation() == Operation.APPEND && old != null ? old : "";
+        String value = prefix + command.getValue().toStringUtf8();
         if (value.length() > LIMITS.maxValueBytes()) {
             return tooLarge(LIMITS.maxValueBytes());
         }

@@ -20,13 +20,13 @@ final class SyncTrackingStorage implements DurableStorage {
 
     private final DurableStorage delegate;
     private final boolean ignoresDurability;
-    private final Set<String> written = new HashSet<>();
+    private final Set<String> unsynced = new HashSet<>();
     private final Set<String> synced = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a wrapper around {@code delegate}.
      *
-     * @param ignoresDurability whether durable writes are executed as relaxed ones, as by a faulty engine
+     * @param ignoresDurability whether durable writes are executed as relaxed ones, to simulate a faulty engine
      */
     SyncTrackingStorage(DurableStorage delegate, boolean ignoresDurability) {
         this.delegate = delegate;
@@ -48,7 +48,7 @@ final class SyncTrackingStorage implements DurableStorage {
         for (WriteBatch.Operation operation : batch.operations()) {
             if (operation instanceof WriteBatch.Put put) {
                 String text = put.value().toString(StandardCharsets.ISO_8859_1);
-                TOKEN.matcher(text).results().forEach(found -> written.add(found.group()));
+                TOKEN.matcher(text).results().forEach(found -> unsynced.add(found.group()));
             }
         }
         delegate.write(ignoresDurability ? Durability.RELAXED : durability, batch);
@@ -62,8 +62,8 @@ final class SyncTrackingStorage implements DurableStorage {
     @Override
     public void commit() {
         delegate.commit();
-        synced.addAll(written);
-        written.clear();
+        synced.addAll(unsynced);
+        unsynced.clear();
     }
 
     @Override

@@ -137,12 +137,13 @@ class ConfigApplicationTest {
     }
 
     @Test
-    void changesAndRefusalsAreRecordedAndQueriesAreNot() {
+    void theSessionRecordsChangesAndRefusalsButNotQueries() {
         assertThat(server.executeForResult(ConfigCommands.join(groups(1))).isRecorded())
                 .isTrue();
         assertThat(server.executeForResult(ConfigCommands.join(groups(1))).isRecorded())
                 .isTrue();
-        assertThat(server.executeForResult(ConfigCommands.query(-1)).isRecorded())
+        assertThat(server.executeForResult(ConfigCommands.query(ConfigCommands.LATEST))
+                        .isRecorded())
                 .isFalse();
     }
 
@@ -163,10 +164,10 @@ class ConfigApplicationTest {
         int joins = 0;
         ConfigReply reply = ConfigReply.getDefaultInstance();
         while (reply.getError() == ErrorCode.OK) {
-            long first = 1 + 100L * joins++;
+            long firstGid = 1 + 100L * joins++;
             reply = large.execute(ConfigCommand.newBuilder()
                     .setJoin(Join.newBuilder()
-                            .addAllGroups(LongStream.range(first, first + 100)
+                            .addAllGroups(LongStream.range(firstGid, firstGid + 100)
                                     .mapToObj(gid -> group(gid, padding + gid))
                                     .toList()))
                     .build());
@@ -190,7 +191,7 @@ class ConfigApplicationTest {
         ConfigCommand join = ConfigCommands.join(groups);
         assertThat(join.getSerializedSize()).isLessThan(768 << 10);
         assertThat(large.execute(join).getVersion()).isEqualTo(1);
-        ConfigReply reply = large.read(ConfigCommands.query(-1));
+        ConfigReply reply = large.read(ConfigCommands.query(ConfigCommands.LATEST));
         assertThat(reply.getSerializedSize()).isLessThan(700 << 10);
         assertThat(ConfigEncoding.decode(reply.getConfig()).groups()).isEqualTo(groups);
     }

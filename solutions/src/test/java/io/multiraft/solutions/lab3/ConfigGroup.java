@@ -86,7 +86,7 @@ final class ConfigGroup {
         processes.boot(address(number));
     }
 
-    /** The number of the leader with the highest term. */
+    /** The server number of the running leader with the highest term. */
     int leader() {
         return IntStream.rangeClosed(1, addresses.size())
                 .filter(number -> processes.isRunning(address(number)))

@@ -150,8 +150,8 @@ class RebalancingTest {
 
     /**
      * The minimal number of buckets that must change their owner: all buckets whose owner is not in {@code gids}, and
-     * the buckets that a group owns beyond {@code minQuota}. But up to {@code groupsWithOneMore} of these groups can
-     * keep one bucket more.
+     * the buckets that a group owns beyond {@code minQuota}. Up to {@code groupsWithOneMore} groups that exceed
+     * {@code minQuota} can keep one extra bucket, which saves one move per group.
      */
     private static int fewestMoves(List<Long> buckets, Set<Long> gids) {
         if (gids.isEmpty()) {
@@ -223,7 +223,7 @@ class RebalancingTest {
         return new TreeSet<>(LongStream.rangeClosed(1, count).boxed().toList());
     }
 
-    /** Rebalances buckets whose owners are given, and returned, as one digit each. */
+    /** Rebalances the buckets. In {@code buckets} and in the result, each digit is the gid of one bucket's owner. */
     private String rebalance(String buckets, long... gids) {
         Set<Long> groups = new TreeSet<>(LongStream.of(gids).boxed().toList());
         StringBuilder digits = new StringBuilder();

@@ -61,7 +61,7 @@ final class TestServer {
         return executeEncoded(encode(nBuckets, command));
     }
 
-    /** Encodes a command as a server that was started with {@code nBuckets} buckets does when it receives it. */
+    /** Encodes a command for the log as the receiving server does: with that server's number of buckets. */
     static ByteString encode(int nBuckets, ConfigCommand command) {
         return command.toBuilder().setNBuckets(nBuckets).build().toByteString();
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class BucketKeysTest {
     private static final ByteString VALUE = ByteString.copyFromUtf8("value");
 
-    /** Random keys, often with bytes that also occur in ids and separators. */
+    /** Random keys, often with bytes that also occur in encoded bucket numbers and in separators. */
     @Provide
     Arbitrary<ByteString> keys() {
         Arbitrary<Byte> bytes = Arbitraries.oneOf(
@@ -30,7 +30,7 @@ class BucketKeysTest {
     }
 
     @Provide
-    Arbitrary<Integer> ids() {
+    Arbitrary<Integer> buckets() {
         return Arbitraries.oneOf(
                 Arbitraries.integers().between(0, Config.MAX_BUCKETS - 1),
                 Arbitraries.of(0, 1, 2, 10, 47, 48, 255, 256));
@@ -38,45 +38,45 @@ class BucketKeysTest {
 
     @Property(seed = "20261125")
     void everyPairOfBucketAndKeyHasItsOwnStorageKey(
-            @ForAll("ids") int id,
+            @ForAll("buckets") int bucket,
             @ForAll("keys") ByteString key,
-            @ForAll("ids") int otherId,
+            @ForAll("buckets") int otherBucket,
             @ForAll("keys") ByteString otherKey) {
-        assertThat(BucketKeys.clientKey(BucketKeys.of(id, key))).isEqualTo(key);
-        boolean same = id == otherId && key.equals(otherKey);
-        assertThat(BucketKeys.of(id, key).equals(BucketKeys.of(otherId, otherKey)))
+        assertThat(BucketKeys.clientKey(BucketKeys.of(bucket, key))).isEqualTo(key);
+        boolean same = bucket == otherBucket && key.equals(otherKey);
+        assertThat(BucketKeys.of(bucket, key).equals(BucketKeys.of(otherBucket, otherKey)))
                 .isEqualTo(same);
     }
 
     @Property(seed = "20261125")
     void scanningAndClearingABucketDoesNotAffectOthers(
-            @ForAll("ids") int id,
+            @ForAll("buckets") int bucket,
             @ForAll("keys") ByteString key,
-            @ForAll("ids") int otherId,
+            @ForAll("buckets") int otherBucket,
             @ForAll("keys") ByteString otherKey) {
         MemoryState state = new MemoryState();
-        for (int otherBucket : new int[] {id - 1, id + 1, otherId}) {
-            if (otherBucket >= 0 && otherBucket != id) {
-                new BucketView(state, otherBucket).put(otherKey, VALUE);
-                state.addSession(otherBucket, "client", 1);
+        for (int untouched : new int[] {bucket - 1, bucket + 1, otherBucket}) {
+            if (untouched >= 0 && untouched != bucket) {
+                new BucketView(state, untouched).put(otherKey, VALUE);
+                state.addSession(untouched, "client", 1);
             }
         }
         state.put(ByteString.copyFromUtf8("status/"), VALUE);
         MemoryState expected = new MemoryState();
         state.records().forEach(expected::put);
-        new BucketView(state, id).put(key, VALUE);
-        state.addSession(id, "client", 1);
-        assertThat(records(state, id)).containsExactly(new StoredRecord(key, VALUE));
-        new BucketView(state, id).clear();
+        new BucketView(state, bucket).put(key, VALUE);
+        state.addSession(bucket, "client", 1);
+        assertThat(records(state, bucket)).containsExactly(new StoredRecord(key, VALUE));
+        new BucketView(state, bucket).clear();
         assertThat(state.records()).isEqualTo(expected.records());
-        assertThat(state.session(id, "client")).isEmpty();
-        assertThat(state.session(id + 1, "client")).contains(1L);
+        assertThat(state.session(bucket, "client")).isEmpty();
+        assertThat(state.session(bucket + 1, "client")).contains(1L);
     }
 
     @Property(seed = "20261125")
     void keysOfABucketKeepTheirOrder(
-            @ForAll("ids") int id, @ForAll("keys") ByteString a, @ForAll("keys") ByteString b) {
-        assertThat(Integer.signum(compare(BucketKeys.of(id, a), BucketKeys.of(id, b))))
+            @ForAll("buckets") int bucket, @ForAll("keys") ByteString a, @ForAll("keys") ByteString b) {
+        assertThat(Integer.signum(compare(BucketKeys.of(bucket, a), BucketKeys.of(bucket, b))))
                 .isEqualTo(Integer.signum(compare(a, b)));
     }
 

@@ -19,15 +19,16 @@ import org.junit.jupiter.api.Test;
 class BucketMetadataTest {
     private static final List<Address> ADDRESSES = List.of(new Address("a"), new Address("b"));
 
-    /** The cursor of a chunk that begins with the record of key {@code k}. */
+    /** The cursor of a chunk that begins with the record of key {@code k}; the prefix {@code r} means "records". */
     private static final ByteString CURSOR_AT_K = ByteString.copyFromUtf8("rk");
 
     private BucketMetadata bucket = BucketMetadata.absent(7);
     private long version;
 
     /** Changes the owner of the bucket in the next version of the configuration. */
-    private BucketMetadataTest move(long from, long to) {
-        bucket = bucket.afterOwnerChange(new BucketOwners(++version, from, from == 0 ? List.of() : ADDRESSES, to), 1);
+    private BucketMetadataTest changeOwner(long fromGid, long toGid) {
+        bucket = bucket.afterOwnerChange(
+                new BucketOwners(++version, fromGid, fromGid == 0 ? List.of() : ADDRESSES, toGid), 1);
         assertThat(BucketEncoding.decode(7, BucketEncoding.encode(bucket))).isEqualTo(bucket);
         return this;
     }
@@ -51,13 +52,13 @@ class BucketMetadataTest {
 
     @Test
     void aNewBucketIsServedImmediately() {
-        move(0, 1);
+        changeOwner(0, 1);
         assertThat(bucket).isEqualTo(BucketMetadata.serving(7, 1));
     }
 
     @Test
     void aBucketGainedFromAnotherGroupIsPulled() {
-        move(0, 2).move(2, 1);
+        changeOwner(0, 2).changeOwner(2, 1);
         assertPulledFrom(2, 2);
         installLastChunk();
         assertThat(bucket).isEqualTo(BucketMetadata.serving(7, 2));
@@ -65,7 +66,7 @@ class BucketMetadataTest {
 
     @Test
     void aLostBucketIsFrozenForTheNewOwner() {
-        move(0, 1).move(1, 2);
+        changeOwner(0, 1).changeOwner(1, 2);
         assertThat(bucket.status()).isEqualTo(BucketStatus.FROZEN);
         assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 2));
         assertThat(bucket.withoutFrozenCopy().status()).isEqualTo(BucketStatus.ABSENT);
@@ -73,35 +74,35 @@ class BucketMetadataTest {
 
     @Test
     void theCopyOfAnUnassignedBucketStaysFrozenWhenAnotherGroupGainsIt() {
-        move(0, 1).move(1, 0);
+        changeOwner(0, 1).changeOwner(1, 0);
         assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 0));
-        move(0, 3);
+        changeOwner(0, 3);
         assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 3));
         assertThat(bucket.status()).isEqualTo(BucketStatus.FROZEN);
     }
 
     @Test
     void theLastOwnerServesItsCopyAgainIfNoOtherGroupHasOwnedTheBucket() {
-        move(0, 1).move(1, 0).move(0, 1);
+        changeOwner(0, 1).changeOwner(1, 0).changeOwner(0, 1);
         assertThat(bucket).isEqualTo(BucketMetadata.serving(7, 3));
     }
 
     @Test
     void aCopyIsOutdatedOnceAnotherGroupHasOwnedTheBucket() {
-        move(0, 1).move(1, 0).move(0, 2).move(2, 0).move(0, 1);
+        changeOwner(0, 1).changeOwner(1, 0).changeOwner(0, 2).changeOwner(2, 0).changeOwner(0, 1);
         assertPulledFrom(2, 4);
         assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 2));
     }
 
     @Test
     void anUnassignedBucketIsPulledFromItsLastOwner() {
-        move(0, 2).move(2, 3).move(3, 0).move(0, 1);
+        changeOwner(0, 2).changeOwner(2, 3).changeOwner(3, 0).changeOwner(0, 1);
         assertPulledFrom(3, 3);
     }
 
     @Test
     void aReturnedBucketKeepsItsCopyUntilTheFirstChunkIsInstalled() {
-        move(0, 1).move(1, 2).move(2, 1);
+        changeOwner(0, 1).changeOwner(1, 2).changeOwner(2, 1);
         assertPulledFrom(2, 3);
         assertThat(bucket.hasFrozenCopyForHandover(2)).isTrue();
         bucket = bucket.afterInstalling(
@@ -112,7 +113,7 @@ class BucketMetadataTest {
 
     @Test
     void onlyTheNextChunkOfTheCurrentHandoverIsAccepted() {
-        move(0, 2).move(2, 1);
+        changeOwner(0, 2).changeOwner(2, 1);
         Chunk first =
                 Chunk.newBuilder().setVersion(2).setNextCursor(CURSOR_AT_K).build();
         assertThat(bucket.isNextChunk(first)).isTrue();
@@ -125,19 +126,19 @@ class BucketMetadataTest {
 
     @Test
     void aBucketCannotMoveWhileItIsPulled() {
-        move(0, 2).move(2, 1);
-        assertThatThrownBy(() -> move(1, 3))
+        changeOwner(0, 2).changeOwner(2, 1);
+        assertThatThrownBy(() -> changeOwner(1, 3))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("bucket 7");
     }
 
     @Test
-    void otherGroupsRememberThePreviousOwnerOfUnassignedBucketsOnly() {
-        move(0, 2).move(2, 3);
+    void anUninvolvedGroupRemembersThePreviousOwnerOnlyWhileTheBucketIsUnassigned() {
+        changeOwner(0, 2).changeOwner(2, 3);
         assertThat(bucket).isEqualTo(BucketMetadata.absent(7));
-        move(3, 0);
+        changeOwner(3, 0);
         assertThat(bucket.previousOwner()).contains(new PreviousOwner(3, 3, ADDRESSES));
-        move(0, 2);
+        changeOwner(0, 2);
         assertThat(bucket.previousOwner()).isEqualTo(Optional.empty());
     }
 }

@@ -20,13 +20,13 @@ class ChunksTest {
 
     @Property(tries = 200, seed = "20261125")
     void theChunksContainTheWholeBucketAndItsSessions(
-            @ForAll @Size(max = 20) Map<Integer, @IntRange(max = 300) Integer> records,
-            @ForAll @Size(max = 10) Map<Integer, @IntRange(min = 1, max = 300) Integer> sessions,
+            @ForAll @Size(max = 20) Map<Integer, @IntRange(max = 300) Integer> valueLengths,
+            @ForAll @Size(max = 10) Map<Integer, @IntRange(min = 1, max = 300) Integer> sequences,
             @ForAll @IntRange(min = 1, max = 500) int maxBytes) {
         MemoryState source = new MemoryState();
-        records.forEach((key, length) -> new BucketView(source, 3)
+        valueLengths.forEach((key, length) -> new BucketView(source, 3)
                 .put(ByteString.copyFromUtf8("" + key), ByteString.copyFromUtf8("v".repeat(length))));
-        sessions.forEach((client, sequence) -> source.addSession(3, "" + client, sequence));
+        sequences.forEach((client, sequence) -> source.addSession(3, "" + client, sequence));
         new BucketView(source, 4).put(ByteString.copyFromUtf8("other"), ByteString.EMPTY);
         MemoryState target = new MemoryState();
         new BucketView(target, 3).put(ByteString.copyFromUtf8("old"), ByteString.EMPTY);
@@ -44,7 +44,7 @@ class ChunksTest {
             cursor = chunk.getNextCursor();
         } while (!chunk.getDone());
         assertThat(BucketKeysTest.records(target, 3)).isEqualTo(BucketKeysTest.records(source, 3));
-        sessions.forEach(
+        sequences.forEach(
                 (client, sequence) -> assertThat(target.session(3, "" + client)).contains((long) sequence));
         assertThat(target.session(3, "old")).isEmpty();
         assertThat(BucketKeysTest.records(target, 4)).isEmpty();

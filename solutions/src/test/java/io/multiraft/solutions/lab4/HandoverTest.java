@@ -69,14 +69,14 @@ class HandoverTest {
 
         /** Appends {@code letter} to the text and adds its key. Deletes the oldest key if there are too many. */
         void write(int bucket, String letter) {
-            String before = read(bucket);
+            String oldText = read(bucket);
             BucketView view = new BucketView(content, bucket);
-            view.put(Keys.ofText("text"), Keys.ofText(before + letter));
+            view.put(Keys.ofText("text"), Keys.ofText(oldText + letter));
             view.put(Keys.ofText("key " + letter), Keys.ofText("value " + letter));
-            if (before.length() >= MAX_LETTER_KEYS) {
-                view.delete(Keys.ofText("key " + before.charAt(before.length() - MAX_LETTER_KEYS)));
+            if (oldText.length() >= MAX_LETTER_KEYS) {
+                view.delete(Keys.ofText("key " + oldText.charAt(oldText.length() - MAX_LETTER_KEYS)));
             }
-            content.addSession(bucket, "client", before.length() + 1L);
+            content.addSession(bucket, "client", oldText.length() + 1L);
         }
     }
 
@@ -113,7 +113,8 @@ class HandoverTest {
     }
 
     @Property(tries = 300, seed = "20261125")
-    void atMostOneGroupServesABucketAndItHasAllWrites(@ForAll("histories") List<Config> history, @ForAll long seed) {
+    void atMostOneGroupServesABucketAndThatGroupHasAllWrites(
+            @ForAll("histories") List<Config> history, @ForAll long seed) {
         reset();
         Random random = new Random(seed);
         for (int step = 0; step < 40 * history.size(); step++) {
@@ -218,17 +219,17 @@ class HandoverTest {
         }
     }
 
-    private void pull(Group group, int id) {
-        BucketMetadata bucket = group.state.bucket(id);
-        if (bucket.is(BucketStatus.PULLING)) {
-            PreviousOwner owner = bucket.previousOwner().orElseThrow();
+    private void pull(Group group, int bucket) {
+        BucketMetadata metadata = group.state.bucket(bucket);
+        if (metadata.is(BucketStatus.PULLING)) {
+            PreviousOwner owner = metadata.previousOwner().orElseThrow();
             Group source = groups.get((int) owner.gid() - 1);
             assertThat(group.state.addressesOf(owner)).containsExactly(new Address("g" + owner.gid()));
-            Handover handover = new Handover(id, owner.version());
+            Handover handover = new Handover(bucket, owner.version());
             TransferError status = source.state.transferStatus(handover);
             assertThat(status).isNotEqualTo(TransferError.GONE);
             if (status == TransferError.OK) {
-                Chunk chunk = Chunks.read(handover, bucket.cursor(), source.content, CHUNK_BYTES);
+                Chunk chunk = Chunks.read(handover, metadata.cursor(), source.content, CHUNK_BYTES);
                 sentChunks.add(chunk);
                 group.state.install(chunk, group.content);
             }

@@ -157,7 +157,7 @@ final class ShardCluster {
         return execute("client", Operation.APPEND, key, value);
     }
 
-    /** The value of {@code key}. If there is none, the result of the command in angle brackets. */
+    /** The value of {@code key}. If the Get returns no value, its {@link KvResult} as text in angle brackets. */
     String get(String key) {
         KvResult result = execute("client", Operation.GET, key, "");
         return result instanceof KvResult.Found found ? found.value().toStringUtf8() : "<" + result + ">";

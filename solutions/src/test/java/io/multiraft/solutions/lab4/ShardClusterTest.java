@@ -21,23 +21,24 @@ import org.junit.jupiter.api.Test;
 /** Tests the whole sharded store on a simulated cluster that runs the reference solutions of all labs. */
 class ShardClusterTest {
     private static final KvResult DONE = new KvResult.Done();
+    private static final int BUCKETS = 10;
 
-    private final ShardCluster cluster = new ShardCluster(10, 1, 2, 3);
+    private final ShardCluster cluster = new ShardCluster(BUCKETS, 1, 2, 3);
 
     /** Writes a key to each bucket. The value contains the number of the bucket. */
     private void fillAllBuckets() {
-        for (int bucket = 0; bucket < 10; bucket++) {
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
             assertThat(cluster.put(cluster.keyOf(bucket), "value " + bucket)).isEqualTo(DONE);
         }
     }
 
     private void assertThatNothingIsLost() {
-        for (int bucket = 0; bucket < 10; bucket++) {
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
             assertThat(cluster.get(cluster.keyOf(bucket))).isEqualTo("value " + bucket);
         }
     }
 
-    private void awaitMigration(long version, long... gids) {
+    private void awaitMigrationToVersion(long version, long... gids) {
         cluster.runUntil(() -> cluster.haveFinishedMigration(version, gids));
     }
 
@@ -48,7 +49,7 @@ class ShardClusterTest {
         cluster.join(1, 2);
         fillAllBuckets();
         assertThatNothingIsLost();
-        for (int bucket = 0; bucket < 10; bucket++) {
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
             assertThat(List.of(cluster.bucketStatus(1, bucket), cluster.bucketStatus(2, bucket)))
                     .containsExactlyInAnyOrder(BucketStatus.SERVING, BucketStatus.ABSENT);
         }
@@ -89,7 +90,7 @@ class ShardClusterTest {
         cluster.join(1);
         fillAllBuckets();
         cluster.join(2);
-        awaitMigration(2, 1, 2);
+        awaitMigrationToVersion(2, 1, 2);
         assertThat(cluster.leaderStatus(2).getBucketsList()).hasSize(5);
         assertThatNothingIsLost();
     }
@@ -101,7 +102,7 @@ class ShardClusterTest {
         List<String> keys = cluster.keysOf(4).limit(60).toList();
         keys.forEach(key -> cluster.put(key, "value of " + key));
         cluster.move(4, 2);
-        awaitMigration(3, 1, 2);
+        awaitMigrationToVersion(3, 1, 2);
         assertThat(keys).allSatisfy(key -> assertThat(cluster.get(key)).isEqualTo("value of " + key));
         assertThat(cluster.bucket(2, 4).orElseThrow().getRecords()).isEqualTo(60);
     }
@@ -110,7 +111,7 @@ class ShardClusterTest {
     void laggingGroupsFollowEveryConfiguration() {
         cluster.join(1, 2);
         fillAllBuckets();
-        awaitMigration(1, 1, 2);
+        awaitMigrationToVersion(1, 1, 2);
         int bucketFromGroup1 = firstBucketOf(1);
         int bucketFromGroup2 = firstBucketOf(2);
         cluster.dropRequests(request ->
@@ -122,7 +123,7 @@ class ShardClusterTest {
         cluster.move(bucketFromGroup1, 2);
         cluster.move(bucketFromGroup2, 1);
         cluster.heal();
-        awaitMigration(7, 1, 2);
+        awaitMigrationToVersion(7, 1, 2);
         assertThat(cluster.bucketStatus(2, bucketFromGroup1)).isEqualTo(BucketStatus.SERVING);
         assertThat(cluster.bucketStatus(1, bucketFromGroup2)).isEqualTo(BucketStatus.SERVING);
         assertThatNothingIsLost();
@@ -144,7 +145,7 @@ class ShardClusterTest {
         cluster.append(key, "c");
         cluster.move(5, 2);
         cluster.append(key, "d");
-        awaitMigration(5, 1, 2);
+        awaitMigrationToVersion(5, 1, 2);
         assertThat(cluster.get(key)).isEqualTo("abcd");
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2));
         assertThat(cluster.get(key)).isEqualTo("abcd");
@@ -161,7 +162,7 @@ class ShardClusterTest {
             cluster.move(5, 3);
             cluster.move(5, 1);
         }
-        awaitMigration(26, 1, 2, 3);
+        awaitMigrationToVersion(26, 1, 2, 3);
         assertThat(cluster.get(key)).isEqualTo("x".repeat(8));
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2, 3));
     }
@@ -171,17 +172,17 @@ class ShardClusterTest {
         cluster.join(1, 2);
         fillAllBuckets();
         cluster.leave(1L, 2L);
-        awaitMigration(2, 1, 2);
+        awaitMigrationToVersion(2, 1, 2);
         assertThat(cluster.leaderStatus(1).getBucketsList())
                 .extracting(BucketState::getStatus)
                 .containsOnly(BucketStatus.FROZEN);
         cluster.join(3);
-        awaitMigration(3, 1, 2, 3);
+        awaitMigrationToVersion(3, 1, 2, 3);
         assertThatNothingIsLost();
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2, 3));
         cluster.leave(3L);
         cluster.join(1, 2);
-        awaitMigration(5, 1, 2, 3);
+        awaitMigrationToVersion(5, 1, 2, 3);
         assertThatNothingIsLost();
     }
 
@@ -208,7 +209,7 @@ class ShardClusterTest {
         cluster.runUntil(() -> cluster.storedRecords(cluster.leader(1).orElseThrow()).values().stream()
                 .anyMatch(value -> value.toStringUtf8().equals("ab")));
         cluster.move(5, 2);
-        awaitMigration(3, 1, 2);
+        awaitMigrationToVersion(3, 1, 2);
         assertThat(results).isEmpty();
         cluster.heal();
         cluster.runUntil(() -> !results.isEmpty());
@@ -221,9 +222,9 @@ class ShardClusterTest {
     @Test
     void migrationFinishesAfterRestartsWithoutClientRequests() {
         for (long pause = 0; pause < 400; pause += 19) {
-            ShardCluster fresh = new ShardCluster(10, 1, 2);
+            ShardCluster fresh = new ShardCluster(BUCKETS, 1, 2);
             fresh.join(1);
-            for (int bucket = 0; bucket < 10; bucket++) {
+            for (int bucket = 0; bucket < BUCKETS; bucket++) {
                 fresh.put(fresh.keyOf(bucket), "value " + bucket);
             }
             fresh.join(2);
@@ -234,7 +235,7 @@ class ShardClusterTest {
             fresh.bootGroup(1);
             fresh.bootGroup(2);
             fresh.runUntil(() -> fresh.haveFinishedMigration(2, 1, 2) && fresh.haveFinishedDeletions(1, 2));
-            for (int bucket = 0; bucket < 10; bucket++) {
+            for (int bucket = 0; bucket < BUCKETS; bucket++) {
                 assertThat(fresh.get(fresh.keyOf(bucket))).isEqualTo("value " + bucket);
             }
         }
@@ -247,15 +248,15 @@ class ShardClusterTest {
         String key = cluster.keyOf(5);
         cluster.put(key, "x");
         cluster.move(5, 2);
-        // after the restart, all servers have the configuration in their logs, but do not know that it is committed
         cluster.runUntil(() -> cluster.bucketStatus(1, 5) == BucketStatus.FROZEN);
+        // after the restart, all servers have the configuration in their logs, but do not know that it is committed
         cluster.crashGroup(1);
         cluster.crashConfigServers();
         cluster.runMillis(100);
         cluster.bootGroup(1);
         cluster.runUntil(() -> cluster.bucketStatus(1, 5) == BucketStatus.FROZEN);
         cluster.bootConfigServers();
-        awaitMigration(3, 1, 2);
+        awaitMigrationToVersion(3, 1, 2);
         assertThat(cluster.get(key)).isEqualTo("x");
     }
 
@@ -270,7 +271,7 @@ class ShardClusterTest {
         cluster.observe(request -> pulls[0] += request.is(ShardKvServiceGrpc.getPullMethod()) ? 1 : 0);
         cluster.runUntil(() -> pulls[0] == 5);
         cluster.crash(cluster.leader(1).orElseThrow());
-        awaitMigration(3, 2);
+        awaitMigrationToVersion(3, 2);
         assertThat(keys).allSatisfy(key -> assertThat(cluster.get(key)).isEqualTo("value of " + key));
     }
 
@@ -290,7 +291,7 @@ class ShardClusterTest {
         assertThat(waiting.getFromGid()).isEqualTo(1);
         assertThat(waiting.getNote()).contains("of group 1 took too long");
         cluster.bootGroup(1);
-        awaitMigration(3, 2);
+        awaitMigrationToVersion(3, 2);
         assertThatNothingIsLost();
     }
 
@@ -301,7 +302,7 @@ class ShardClusterTest {
         cluster.join(2, 3);
         fillAllBuckets();
         cluster.leave(1L);
-        awaitMigration(3, 1, 2, 3);
+        awaitMigrationToVersion(3, 1, 2, 3);
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2, 3));
         cluster.runMillis(1_000);
         for (long gid = 1; gid <= 3; gid++) {
@@ -319,7 +320,7 @@ class ShardClusterTest {
     void aGroupServesItsBucketsWhileItPullsOthers() {
         cluster.join(1, 2);
         fillAllBuckets();
-        awaitMigration(1, 1, 2);
+        awaitMigrationToVersion(1, 1, 2);
         int servedBucket = firstBucketOf(1);
         cluster.dropRequests(request -> request.is(ShardKvServiceGrpc.getPullMethod())
                 && request.to().text().startsWith("g2"));
@@ -330,7 +331,7 @@ class ShardClusterTest {
                 .contains(BucketStatus.PULLING);
         assertThat(cluster.get(cluster.keyOf(servedBucket))).isEqualTo("value " + servedBucket);
         cluster.heal();
-        awaitMigration(2, 1);
+        awaitMigrationToVersion(2, 1);
         assertThatNothingIsLost();
     }
 
@@ -338,13 +339,13 @@ class ShardClusterTest {
     void aStoppedGroupDoesNotDelayBucketsFromARunningGroup() {
         cluster.join(1, 2);
         fillAllBuckets();
-        awaitMigration(1, 1, 2);
-        List<Integer> bucketsFromGroup2 = IntStream.range(0, 10)
+        awaitMigrationToVersion(1, 1, 2);
+        List<Integer> bucketsFromGroup2 = IntStream.range(0, BUCKETS)
                 .filter(bucket -> cluster.bucketStatus(2, bucket) == BucketStatus.SERVING)
                 .boxed()
                 .toList();
         cluster.leave(1L, 2L);
-        awaitMigration(2, 1, 2);
+        awaitMigrationToVersion(2, 1, 2);
         cluster.crashGroup(1);
         cluster.join(3);
         for (int bucket : bucketsFromGroup2) {
@@ -360,7 +361,7 @@ class ShardClusterTest {
         fillAllBuckets();
         cluster.join(2);
         cluster.leave(1L);
-        awaitMigration(3, 1, 2);
+        awaitMigrationToVersion(3, 1, 2);
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2));
         cluster.runMillis(1_000);
         assertThat(cluster.storedRecords(ShardCluster.servers(1).get(0)).values())
@@ -376,12 +377,12 @@ class ShardClusterTest {
         cluster.join(2);
         cluster.move(0, 1);
         cluster.move(0, 2);
-        awaitMigration(4, 1, 2);
+        awaitMigrationToVersion(4, 1, 2);
         assertThat(cluster.leaderStatus(2).getPendingDeletions()).isPositive();
         cluster.crashGroup(2);
         cluster.bootGroup(2);
         cluster.heal();
-        awaitMigration(4, 1, 2);
+        awaitMigrationToVersion(4, 1, 2);
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2));
         assertThatNothingIsLost();
     }
@@ -395,9 +396,9 @@ class ShardClusterTest {
         cluster.dropRequests(request -> request.is(ShardKvServiceGrpc.getDeleteMethod())
                 && request.to().text().startsWith("g1"));
         cluster.move(5, 2);
-        awaitMigration(3, 1, 2);
+        awaitMigrationToVersion(3, 1, 2);
         cluster.move(5, 1);
-        awaitMigration(4, 1, 2);
+        awaitMigrationToVersion(4, 1, 2);
         cluster.heal();
         cluster.runUntil(() -> cluster.haveFinishedDeletions(1, 2));
         assertThat(cluster.get(key)).isEqualTo("x");
@@ -415,7 +416,7 @@ class ShardClusterTest {
         for (int client = 0; client < clients; client++) {
             for (int number = 0; number < appendsPerClient; number++) {
                 String text = "(" + client + ":" + number + ")";
-                cluster.submit("client" + client, Operation.APPEND, cluster.keyOf(number % 10), text, result -> {
+                cluster.submit("client" + client, Operation.APPEND, cluster.keyOf(number % BUCKETS), text, result -> {
                     assertThat(result).isEqualTo(DONE);
                     done[0]++;
                 });
@@ -433,12 +434,12 @@ class ShardClusterTest {
         cluster.bootGroup(3);
         cluster.leave(2L);
         cluster.runUntil(() -> done[0] == clients * appendsPerClient);
-        awaitMigration(6, 1, 3);
-        for (int bucket = 0; bucket < 10; bucket++) {
+        awaitMigrationToVersion(6, 1, 3);
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
             String value = cluster.get(cluster.keyOf(bucket));
             for (int client = 0; client < clients; client++) {
                 int previousPosition = -1;
-                for (int number = bucket; number < appendsPerClient; number += 10) {
+                for (int number = bucket; number < appendsPerClient; number += BUCKETS) {
                     String text = "(" + client + ":" + number + ")";
                     assertThat(value.indexOf(text))
                             .isGreaterThan(previousPosition)

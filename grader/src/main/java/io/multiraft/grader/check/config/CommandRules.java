@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The effects of Join, Leave and Move on a configuration, as functions: rules 3 to 5 and 8 to 10 of step 3B, and the
- * table of invalid commands. {@link BalanceChecker} has the rules for rebalancing.
+ * The effects of Join, Leave and Move on a configuration, as functions. They follow the handout: rules 3 to 5 and 8 to
+ * 10 of step 3B, and the table of invalid commands. {@link BalanceChecker} has the rules for rebalancing.
  */
 public final class CommandRules {
     private CommandRules() {}

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 /**
  * Records the operations of all clients of the config server and all versions of the configuration that clients or
  * oracles have seen. Checks that versions never change, that each of them is created by exactly one command, and that
- * the history is linearizable. Version numbers show the order of all changes, so this needs no search, and many
- * violations are found immediately.
+ * the history is linearizable. Version numbers show the order of all changes, so the checker need not search for an
+ * order, and finds many violations immediately.
  */
 public final class ConfigHistoryChecker {
 
@@ -142,7 +142,7 @@ public final class ConfigHistoryChecker {
                         + difference(known, config) + ". Later, in " + place + ", " + difference(config, known) + ".");
     }
 
-    /** The first property of {@code config} that differs from {@code other}, as a clause. */
+    /** Describes the first part of {@code config} that differs from {@code other}, as a clause. */
     private static String difference(Config config, Config other) {
         if (config.buckets().size() != other.buckets().size()) {
             return "there are " + config.buckets().size() + " buckets";
@@ -214,7 +214,7 @@ public final class ConfigHistoryChecker {
             return;
         }
         Violation.unless(
-                findOperation(version, new HashSet<>()),
+                assignOperation(version, new HashSet<>()),
                 Property.EXACTLY_ONCE,
                 () -> "No command explains version " + version + ". The previous version is "
                         + describe(before) + ", and this one is " + describe(after)
@@ -226,18 +226,19 @@ public final class ConfigHistoryChecker {
     }
 
     /**
-     * Finds a command without a known result that can have created {@code version}. If it already explains another
-     * version, finds another command for that one. False if this is impossible.
+     * Assigns to {@code version} a command that has no known result and can have created it. If that command is already
+     * assigned to another version, that version needs a different command (an augmenting path in bipartite matching).
+     * Returns false if there is no such assignment.
      *
      * @param tried the commands that need not be tried again
      */
-    private boolean findOperation(long version, Set<Operation> tried) {
+    private boolean assignOperation(long version, Set<Operation> tried) {
         for (Operation operation : changes) {
             if (operation.hasUnknownResult()
                     && operation.latestKnownAtCall < version
                     && isPossibleTransition(versions.get(version - 1), operation.command, versions.get(version))
                     && tried.add(operation)
-                    && (operation.version < 0 || findOperation(operation.version, tried))) {
+                    && (operation.version < 0 || assignOperation(operation.version, tried))) {
                 operation.version = version;
                 operationByVersion.put(version, operation);
                 return true;
@@ -247,8 +248,8 @@ public final class ConfigHistoryChecker {
     }
 
     /**
-     * Checks that a refused command was invalid in at least one version: the latest one when the command was sent, or a
-     * later one.
+     * Checks that a refused command was invalid in at least one version: the latest version that clients knew when
+     * the command was sent, or a later one.
      */
     private void checkRefusal(Operation refused) {
         for (long version = refused.latestKnownAtCall; version <= versions.lastKey(); version++) {

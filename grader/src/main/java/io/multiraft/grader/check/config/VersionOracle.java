@@ -18,8 +18,8 @@ import java.util.Map;
 
 /**
  * Checks the configurations on the servers after each applied entry. Servers with the same applied index must have the
- * same configuration, whether from the log or from a snapshot. An entry creates at most one version, and no server may
- * lose a version.
+ * same configuration, whether they got it from the log or from a snapshot. An entry creates at most one version, and no
+ * server may lose a version.
  */
 public final class VersionOracle implements Observer {
 

@@ -25,8 +25,8 @@ public record ExplainedHistory(
      * @param text the operation and its result
      * @param callIndex index of the call among all calls and returns
      * @param returnIndex index of the return, or {@link Operation#PENDING}
-     * @param order position in the longest linearization that was found before the violation, from 1; 0 for all other
-     *     operations
+     * @param order position in the longest linearization that was found before the violation, from 1; 0 if the
+     *     operation is not part of it
      * @param stateAfter the state after the operation in this linearization; empty if {@code order} is 0
      * @param problem why the result is impossible; empty for all operations except the offending one
      */

@@ -32,24 +32,24 @@ record FirstViolation<I, O>(List<Operation<I, O>> longestLinearization, Operatio
                 .sorted(Comparator.comparingLong(Operation::returnIndex))
                 .toList();
         List<Operation<I, O>> longestLinearization = List.of();
-        // invariant: the prefix up to return number `violated` is not linearizable; the prefix up to return number
-        // `linearizable` is linearizable or was not decided
-        int linearizable = 0;
-        int violated = returns.size();
-        while (violated - linearizable > 1) {
-            int middle = (linearizable + violated) >>> 1;
+        // invariant: the prefix with `high` returns is not linearizable; the prefix with `low` returns is linearizable
+        // or was not decided
+        int low = 0;
+        int high = returns.size();
+        while (high - low > 1) {
+            int middle = (low + high) >>> 1;
             PartitionSearch<S, I, O> search = new PartitionSearch<>(
                     model, prefixBefore(operations, returns.get(middle - 1).returnIndex() + 1), Pruning.FULL);
             switch (search.advance(maxSteps)) {
-                case VIOLATED -> violated = middle;
-                case SEARCHING -> linearizable = middle;
+                case VIOLATED -> high = middle;
+                case SEARCHING -> low = middle;
                 case LINEARIZABLE -> {
-                    linearizable = middle;
+                    low = middle;
                     longestLinearization = originalOperations(search.linearization(), operations);
                 }
             }
         }
-        return new FirstViolation<>(longestLinearization, returns.get(violated - 1));
+        return new FirstViolation<>(longestLinearization, returns.get(high - 1));
     }
 
     /** The history before {@code eventIndex}: operations that have not returned by then are pending. */

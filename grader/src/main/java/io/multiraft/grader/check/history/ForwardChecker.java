@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 
 /**
  * Detects dead ends of the search early, by forward checking: it looks at the outputs that the search has yet to
- * explain. If such an output has become impossible, and no remaining operation that was called before the output was
- * returned can make it possible again, then no continuation of the current order is a linearization.
+ * explain. An output that has become impossible can only be made possible again by a remaining operation that was
+ * called before the output was returned. If no such operation can do that, the current order is a dead end.
  */
 final class ForwardChecker<S, I, O> {
     private final Model<S, I, O> model;
@@ -84,7 +84,7 @@ final class ForwardChecker<S, I, O> {
         Operation<I, O> operation = operations.get(checkedOperations[rank]);
         return !model.isStillPossible(
                         state, operation.input(), operation.output().orElseThrow())
-                && !visited.hasRemaining(enablingOperations(rank));
+                && !visited.hasUnlinearized(enablingOperations(rank));
     }
 
     private long[] enablingOperations(int rank) {

@@ -22,8 +22,10 @@ import java.util.regex.Pattern;
  * etcd-register-cas INFO  jepsen.util - 0  :invoke|:ok|:fail|:info  :read|:write|:cas  nil|3|[3 4]|:timed-out
  * </pre>
  *
- * <p>{@code :info} means that the operation never returns; the same {@code :process} must not invoke any further operation. {@code :fail} means that the
- * operation was refused and had no effect (in a {@code kv} file, {@code :value} gives the reason). But for a read in an {@code etcd-register-cas} file, {@code :fail} means that the result is unknown.
+ * <p>{@code :info} means that the operation never returns; the same {@code :process} must not invoke any further
+ * operation. {@code :fail} means that the operation was refused and had no effect (in a {@code kv} file, {@code :value}
+ * gives the reason). But for a read in an {@code etcd-register-cas} file, {@code :fail} means that the result is
+ * unknown.
  *
  * <p>{@code kv-partitioned} is the format of Porcupine, a checker that partitions such a history by key. In this
  * format, every key initially has the value {@code ""}. In the format {@code kv} no key exists initially, and {@code

@@ -13,8 +13,8 @@ import java.util.Optional;
 public final class KvHistoryFormatter {
     /**
      * In the text format, a process cannot call another operation while one is pending. So after an operation without a
-     * known result, the client continues as another process, whose number is higher by this constant. It must be higher
-     * than the number of every client.
+     * known result, the client continues as another process, whose number is higher by this constant. The constant must
+     * be higher than the number of every client.
      */
     private static final int PROCESS_NUMBER_STEP = 1_000;
 

@@ -70,12 +70,12 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
     /** The store has refused the command, for example as too large: it has no effect, now or later. */
     public record Refused(String reason) implements Output {}
 
-    /** Messages show only the end of longer values. */
+    /** If a value is longer than this, messages show only its end. */
     private static final int MAX_SHOWN_CHARACTERS = 60;
 
     private static final int MAX_SHOWN_AFTER_DIFFERENCE = 30;
 
-    /** The difference between values up to this length is obvious and needs no explanation. */
+    /** If two values are at most this long, their difference is obvious and needs no explanation. */
     private static final int SHORT_VALUE_CHARACTERS = 20;
 
     private final Optional<Rope> initial;

@@ -15,8 +15,8 @@ import java.util.Optional;
  * linearization) in which each operation takes effect between its call and its return. The algorithm is that of Wing
  * and Gong with the cache of visited states by Lowe (G. Lowe, "Testing for linearizability", 2017).
  *
- * <p>The partitions of a history are searched in turns of a limited number of steps. So a partition that is hard to
- * decide does not hide a violation in another one. The first violation ends the search.
+ * <p>The partitions of a history are searched round-robin, each for a limited number of steps per turn. So a partition
+ * that is hard to decide does not hide a violation in another one. The first violation ends the search.
  */
 public final class LinearizabilityChecker {
     /** Number of steps after which the search continues with the next partition. */

@@ -48,16 +48,17 @@ public interface Model<S, I, O> {
     // ---- hints for Pruning.FULL; the defaults are correct for every model -------------------------------------------
 
     /**
-     * Returns a simpler model that gives the same verdict on these operations of one partition. It can treat states as
-     * equal that none of these operations can distinguish, so that the checker has fewer states to compare.
+     * Returns a simpler model that gives the same verdict on these operations of one partition. If none of these
+     * operations can distinguish two states, the model may treat them as equal. Then the checker has fewer states to
+     * compare.
      */
     default Model<?, I, O> specialisedFor(List<Operation<I, O>> operations) {
         return this;
     }
 
     /**
-     * Represents how the operation changes the state. If two operations have equal effects, they lead from any state to
-     * the same next state.
+     * Returns an object that represents how the operation changes the state. If two operations have equal effects, they
+     * lead from any state to the same next state.
      */
     default Object effect(I input, Optional<O> output) {
         return List.of(input, output);

@@ -156,22 +156,22 @@ final class ObservableKvModel implements Model<ObservableKvModel.State, Input, O
         if (!(state instanceof ReadPrefix prefix) || appended.isEmpty()) {
             return state;
         }
-        int first = findBoundary(prefix, appended, 0);
-        int end = findBoundary(prefix, appended, 1);
+        int first = findBoundary(prefix, appended, /* minComparison= */ 0);
+        int end = findBoundary(prefix, appended, /* minComparison= */ 1);
         return first == end ? UNOBSERVED : new ReadPrefix(first, end, prefix.length() + appended.length());
     }
 
     /**
-     * Binary search among the read values that start with {@code prefix}. If {@code minimum} is 0, returns the index of
-     * the first one that continues with {@code appended}. If it is 1, returns the index after the last one. The two are
-     * equal if there is no such value.
+     * Binary search among the read values that start with {@code prefix}. If {@code minComparison} is 0, returns the
+     * index of the first one that continues with {@code appended}. If it is 1, returns the index after the last one.
+     * The two indices are equal if there is no such value.
      */
-    private int findBoundary(ReadPrefix prefix, String appended, int minimum) {
+    private int findBoundary(ReadPrefix prefix, String appended, int minComparison) {
         int low = prefix.first();
         int high = prefix.end();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compareContinuation(readValues[middle], prefix.length(), appended) >= minimum) {
+            if (compareContinuation(readValues[middle], prefix.length(), appended) >= minComparison) {
                 high = middle;
             } else {
                 low = middle + 1;

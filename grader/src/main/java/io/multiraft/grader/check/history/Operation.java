@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param client the client that called the operation
  * @param input the arguments of the call
- * @param output the result; empty if it is not known, which allows any result. A pending operation can
- *     have an output if its return was cut off, see {@link #truncatedAt}; then it can take effect only with this output
+ * @param output the result; empty if it is not known, which allows any result. A pending operation can have an output
+ *     if its return was cut off by {@link #truncatedAt}. It can then take effect only with this output
  * @param callIndex index of the call among all calls and returns of the history
  * @param returnIndex index of the return among all calls and returns; {@link #PENDING} if the operation has not
  *     returned

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Searches for a linearization of one partition; it can be paused and continued. As in the algorithm by Wing and Gong,
+ * A search for a linearization of one partition. It can be paused and continued. As in the algorithm by Wing and Gong,
  * a linked list contains the calls and returns in the order of the history. To linearize an operation, the search
- * removes ("lifts") its call and return from the list and starts again at the head. If it reaches a return, it has to
- * backtrack: this operation must take effect before its return, but none of the operations called before that can be
- * linearized next.
+ * removes ("lifts") its call and return from the list and starts again at the head. If the search reaches a return, it
+ * has to backtrack: the next operation must be one that was called before this return, and all of those have been
+ * tried.
  *
  * <p>A second list contains the calls of pending operations, which need not take effect. When the search has reached a
  * return in the first list, it tries these calls before it backtracks. Operations that remain in the second list at the
@@ -41,8 +41,8 @@ final class PartitionSearch<S, I, O> {
     }
 
     /**
-     * Element of a linked list: the state to which the current order would lead without one of its pending operations.
-     * An operation on which a later one depends has no element.
+     * A linked list with an element for each pending operation in the current order. The element holds the state that
+     * the order would reach if this operation were omitted. An operation has no element if a later one depends on it.
      */
     private record StateIfOmitted<S>(S state, StateIfOmitted<S> rest) {}
 
@@ -60,7 +60,7 @@ final class PartitionSearch<S, I, O> {
     private final List<Operation<I, O>> operations;
     /** For each pending operation the last earlier pending one with the same effect; -1 if there is none. */
     private final int[] earlierEquivalent;
-    /** Sentinels at the head of the two lists. */
+    /** Sentinels at the heads of the first list ({@code head}) and the second list ({@code optionalHead}). */
     private final Event head = new Event(-1);
 
     private final Event optionalHead = new Event(-1);
@@ -72,7 +72,7 @@ final class PartitionSearch<S, I, O> {
     private StateIfOmitted<S> statesIfOmitted;
     private Event current;
     /**
-     * The first return in the first list if the search has reached it and {@code current} is in the second list; else
+     * While {@code current} is in the second list: the return at which the search stopped in the first list. Otherwise
      * null.
      */
     private Event firstReturn;
@@ -245,12 +245,12 @@ final class PartitionSearch<S, I, O> {
     }
 
     /**
-     * Applies {@code operation} to each of the {@link #statesIfOmitted}. If that is impossible, the operation depends
-     * on the omitted one, which leaves the list.
+     * Applies {@code operation} to each of the {@link #statesIfOmitted}. If that is impossible in one of these states,
+     * {@code operation} depends on the omitted operation, and the state is dropped from the list.
      *
      * @return a list whose first element is {@code next} itself, followed by the new {@code statesIfOmitted}; empty if
-     *     one of these subsumes {@code next}, so that the omitted operation was unnecessary and this order need not be
-     *     continued
+     *     one of these states subsumes {@code next}. In that case the omitted operation was unnecessary, and this order
+     *     need not be continued
      */
     private Optional<StateIfOmitted<S>> advanceStatesIfOmitted(Operation<I, O> operation, S next) {
         StateIfOmitted<S> nextStatesIfOmitted = null;

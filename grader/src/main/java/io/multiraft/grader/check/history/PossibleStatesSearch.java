@@ -8,8 +8,8 @@ import java.util.Set;
 
 /**
  * Finds the states in which the operation with the impossible result, the <i>offending operation</i>, could have been
- * executed. It searches the linearizations of the history up to the return of this operation, with any result allowed
- * for it, and collects the state before this operation in each of them.
+ * executed. It searches the linearizations of the history up to the return of this operation, which is allowed to have
+ * any result. From each linearization, it collects the state just before this operation.
  */
 final class PossibleStatesSearch<S, I, O> {
     private static final long MAX_STEPS = 20_000;
@@ -31,7 +31,7 @@ final class PossibleStatesSearch<S, I, O> {
         this.offendingOperation = offendingOperation;
     }
 
-    /** The state of the model, and the state in which the offending operation was executed; empty before that. */
+    /** The state of the model, and the state just before the offending operation (empty until it is linearized). */
     private record TrackedState<S>(S state, Optional<S> stateBeforeOffending) {}
 
     private record MarkedInput<I>(I input, boolean isOffending) {}
@@ -92,7 +92,7 @@ final class PossibleStatesSearch<S, I, O> {
                 difference);
     }
 
-    /** Adds the possible states to {@code states}; returns whether these are all. */
+    /** Adds the possible states to {@code states}; returns whether the search has found all of them. */
     private boolean collectStates(Set<S> states) {
         PartitionSearch<TrackedState<S>, MarkedInput<I>, O> search =
                 new PartitionSearch<>(new TrackingModel<>(model), historyUpToOffendingReturn(), Pruning.FULL);

@@ -22,7 +22,7 @@ public final class RegisterModel implements Model<Optional<Long>, RegisterModel.
     /**
      * The result of an operation.
      *
-     * @param value the value that was read; empty if there was none, and for the other operations
+     * @param value the value that was read; empty if the register had no value, or if the operation is not a read
      * @param isSuccess whether the operation was executed; a refused write or compare-and-set has no effect
      */
     public record Output(Optional<Long> value, boolean isSuccess) {}

@@ -63,7 +63,7 @@ public final class Rope {
                 && hasEqualCharacters(this, rope);
     }
 
-    /** Compares two ropes of equal length backwards, until both have the same prefix object. */
+    /** Compares two ropes of equal length backwards, and stops early when it reaches a prefix that both share. */
     @SuppressWarnings("ReferenceEquality") // the same object needs no comparison of characters
     private static boolean hasEqualCharacters(Rope one, Rope other) {
         int remaining = one.suffix.length(); // number of characters of the current suffix that are still to be compared

@@ -19,8 +19,8 @@ public sealed interface Verdict<I, O> {
     record Linearizable<I, O>(long steps) implements Verdict<I, O> {}
 
     /**
-     * The history is not linearizable. Before the return of {@code offendingOperation}, {@code operations} are
-     * linearizable, unless the step limit was too low to find an earlier violation.
+     * The history is not linearizable. The prefix of {@code operations} that ends just before the return of
+     * {@code offendingOperation} is linearizable, unless the step limit was too low to find an earlier violation.
      *
      * @param partition the part of the state whose operations are not linearizable, for example a key; see
      *     {@link Model#partition}
@@ -60,8 +60,8 @@ public sealed interface Verdict<I, O> {
      * The check has reached its step limit before it could decide. This is not a pass.
      *
      * @param partitions the parts of the state, for example keys, for which there is no verdict
-     * @param prefix how far the operations on these parts, in the order of time, are known to be linearizable; empty if
-     *     this is not known
+     * @param prefix the prefix of the operations on these parts that is known to be linearizable; empty if no such
+     *     prefix is known
      */
     record Undecided<I, O>(long steps, List<Object> partitions, Optional<CheckedPrefix> prefix)
             implements Verdict<I, O> {

@@ -7,7 +7,7 @@ import java.util.List;
  * Why a history is not linearizable, as text that the model has provided.
  *
  * @param offendingOperation the first operation whose result is not possible in any linearization
- * @param lastOperation the last operation of the longest linearization; empty if that has no operations
+ * @param lastOperation the last operation of the longest linearization; empty if this linearization is empty
  * @param possibleStates states in which the offending operation could have been executed
  * @param isExhaustive whether {@code possibleStates} contains all such states
  * @param difference how the result of the offending operation differs from the first possible state; may be empty

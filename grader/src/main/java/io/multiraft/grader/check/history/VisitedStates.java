@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What a {@link PartitionSearch} remembers: which operations are linearized at present, and each pair that it has
- * already visited. A pair consists of a set of linearized operations and the state that they led to. If the search
+ * What a {@link PartitionSearch} remembers: which operations are linearized at present, and the pairs that the search
+ * has already visited. A pair consists of a set of linearized operations and the state that they led to. If the search
  * reaches the same pair again, with the operations in another order, it need not continue from there. Pairs are
  * compared exactly, not only by their hash.
  */
@@ -64,7 +64,7 @@ final class VisitedStates {
     }
 
     /** Whether any operation of the given bit set is not linearized. */
-    boolean hasRemaining(long[] operations) {
+    boolean hasUnlinearized(long[] operations) {
         for (int i = firstWord; i < operations.length; i++) {
             if ((operations[i] & ~linearized[i]) != 0) {
                 return true;
@@ -91,7 +91,7 @@ final class VisitedStates {
         hash ^= mixed ^ (mixed >>> 33);
     }
 
-    /** Adds the linearized operations together with {@code state}; false if this pair has been added before. */
+    /** Marks the pair of the linearized operations and {@code state} as visited; false if it was already visited. */
     boolean addIfNew(Object state) {
         int words = Math.max(0, endWord - firstWord);
         long[] key = new long[words + 1];

@@ -46,8 +46,8 @@ public final class KvHistoryChecker {
     private Optional<String> lastReadValue = Optional.empty();
 
     /**
-     * A token that no other write contains, and a semicolon. {@code number} counts all puts and appends of
-     * {@code client}: its 17th write contains {@code 3.17;} if it is client 3.
+     * A token that no other write contains, followed by a semicolon. {@code number} counts all puts and appends of
+     * {@code client}. For example, the 17th write of client 3 contains {@code 3.17;}.
      */
     public static String tokenWithSemicolon(int client, long number) {
         return client + "." + number + ";";

@@ -33,8 +33,7 @@ public final class StateOracle implements Observer {
         if (report.kind().equals("installed")) {
             nodesWithInstalledSnapshot.add(node);
         } else if (report.kind().equals(KvHarness.STATE)) {
-            // a STATE report contains a hash over the values of some keys as its number, and the applied index as its
-            // detail
+            // in a STATE report, number is a hash over the values of some keys, and detail is the applied index
             long stateHash = report.number();
             long appliedIndex = (long) report.detail();
             compare(node, stateHash, appliedIndex);

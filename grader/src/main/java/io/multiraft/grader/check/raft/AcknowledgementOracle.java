@@ -53,7 +53,7 @@ final class AcknowledgementOracle extends RaftOracle {
         this.leaderLogs = leaderLogs;
     }
 
-    /** Number of votes, and of acknowledgements that contain something new, so far. */
+    /** The number of granted votes, plus the number of acknowledgements with a newer term or a higher index. */
     int confirmationCount() {
         return confirmationCount;
     }
@@ -95,7 +95,8 @@ final class AcknowledgementOracle extends RaftOracle {
         boolean isUpToDate = request.getLastLogTerm() > acknowledged.entryTerm()
                 || (request.getLastLogTerm() == acknowledged.entryTerm()
                         && request.getLastLogIndex() >= acknowledged.index());
-        // if there was no crash, a log of this length has conflicting entries that the follower should have removed
+        // A log that is long enough but not up-to-date has conflicting entries. Unless the follower has crashed, the
+        // cause is that it did not remove them.
         boolean conflicting = request.getLastLogIndex() >= acknowledged.index()
                 && !crashedSinceAcknowledgement.contains(message.from());
         Violation.unless(

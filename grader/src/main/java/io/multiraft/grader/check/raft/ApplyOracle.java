@@ -36,7 +36,7 @@ final class ApplyOracle extends RaftOracle {
 
     private final Map<Address, Long> appliedIndex = new HashMap<>();
 
-    /** Restored states by index, if no server has been observed to apply that index yet. */
+    /** By index: restored states that cannot be verified yet, because no server was seen to apply that index. */
     private final TreeMap<Long, List<RestoredState>> unverifiedStates = new TreeMap<>();
 
     private int snapshotsInstalled;

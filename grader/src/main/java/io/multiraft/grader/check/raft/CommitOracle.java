@@ -63,7 +63,7 @@ final class CommitOracle extends RaftOracle {
     /** The committed entries; the first one has index 1. */
     private final List<Commit> commits = new ArrayList<>();
 
-    /** For each leader's term: the last entry that was committed in it. */
+    /** By term: the last entry that the leader of this term has committed. */
     private final TreeMap<Long, Commit> lastCommitOfTerm = new TreeMap<>();
 
     CommitOracle(ObservedGroup group, LogMatchingOracle logs) {
@@ -167,17 +167,17 @@ final class CommitOracle extends RaftOracle {
     }
 
     /**
-     * Checks that a leader may commit {@code index}, and records that it has.
+     * Checks that a leader may commit {@code index}, and records the entries up to this index as committed.
      *
-     * @param action what the leader does, for the message, for example {@code applies}
-     * @param consequence another property that the same event violates; may be null
+     * @param action what the leader does, as a verb for the text of a violation, for example {@code applies}
+     * @param alsoViolated another property that the same event violates; may be null
      */
-    private void checkAndRecordCommit(Address leader, long term, long index, String action, Property consequence) {
+    private void checkAndRecordCommit(Address leader, long term, long index, String action, Property alsoViolated) {
         Set<Address> holders = holders(leader, term, index);
         Violation.unless(
                 holders.size() >= group.majority(),
                 Property.LEADER_COMPLETENESS,
-                consequence,
+                alsoViolated,
                 () -> leader + ", the leader of term " + term + ", " + action + " index " + index
                         + ". But in this term, only these servers are known to have this index: " + holders
                         + ". A majority of " + group.size()
@@ -186,7 +186,7 @@ final class CommitOracle extends RaftOracle {
         Violation.unless(
                 entryTerm.isEmpty() || entryTerm.getAsLong() == term || holders.size() == group.size(),
                 Property.LEADER_COMPLETENESS,
-                consequence,
+                alsoViolated,
                 () -> leader + ", the leader of term " + term + ", " + action + " "
                         + entry(index, entryTerm.getAsLong()) + ", which " + holders
                         + " have. A leader may count replicas only for entries of its own term: an entry of an older"
@@ -201,6 +201,7 @@ final class CommitOracle extends RaftOracle {
         lastCommitOfTerm.put(term, commits.get((int) index - 1));
     }
 
+    /** The leader, and the followers that have confirmed {@code index} to it in {@code term}. */
     private Set<Address> holders(Address leader, long term, long index) {
         Set<Address> holders = new TreeSet<>();
         holders.add(leader);

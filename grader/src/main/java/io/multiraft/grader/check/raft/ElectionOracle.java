@@ -64,7 +64,10 @@ final class ElectionOracle extends RaftOracle {
                         + describeEarlierVotes(leader, term, voters));
     }
 
-    /** The other votes that the leader received in an earlier election; it may have counted them again. */
+    /**
+     * Names servers that are not in {@code voters} but voted for the leader in an earlier term. The leader may have
+     * counted their votes again.
+     */
     private String describeEarlierVotes(Address leader, long term, Set<Address> voters) {
         for (long earlier = term - 1; earlier > 0; earlier--) {
             Set<Address> others = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, earlier), Set.of()));

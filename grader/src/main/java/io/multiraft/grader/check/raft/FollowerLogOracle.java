@@ -32,7 +32,10 @@ final class FollowerLogOracle extends RaftOracle {
 
     private record ClaimedEntry(Address server, long index, long term) {}
 
-    /** Entries that became known from a RequestVote. In a contradiction, this request may be what is wrong. */
+    /**
+     * Entries that became known from a RequestVote. If a later reply contradicts one of them, the error may be in the
+     * RequestVote.
+     */
     private final Set<ClaimedEntry> claimedEntries = new HashSet<>();
 
     @Override
@@ -97,11 +100,14 @@ final class FollowerLogOracle extends RaftOracle {
         String rule = "AppendEntries 2: reply false if the terms differ (§5.3).";
         return claimedEntries.contains(new ClaimedEntry(server, index, term))
                 ? "But its earlier RequestVote named term " + term
-                        + " for this index. Either that request was wrong, or it violates " + rule
+                        + " for this index. Either that request was wrong, or the server violates " + rule
                 : "But the term that it last sent or confirmed for this index is " + term + ". " + rule;
     }
 
-    /** Unless the entry was known, the server may have deleted a conflicting one and all that follow it. */
+    /**
+     * Records an entry. If it was not known, forgets all later entries: the server may have deleted a conflicting entry
+     * at this index and all that follow it.
+     */
     private static void put(NavigableMap<Long, Long> log, long index, long term) {
         Long known = log.put(index, term);
         if (known == null || known != term) {

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 
 /**
  * Checks the Log Matching Property on all entries in AppendEntries requests: entries with the same index and term
- * always have the same command, and the entries before them have equal terms. Also checks that terms never decrease
+ * always have the same command, and their preceding entries have the same term. Also checks that terms never decrease
  * within a log, and that a leader never changes the entries of its own log.
  */
 final class LogMatchingOracle extends RaftOracle {

@@ -21,7 +21,7 @@ import java.util.Optional;
  * Passes the events of a Raft group to all oracles. The order of the oracles matters: if an event violates several
  * properties, the first violation is reported, so the most specific oracles come first.
  *
- * <p>It also tells tests and faults which server is the leader, according to the messages that were sent.
+ * <p>The monitor also tells tests and faults which server is the leader, according to the messages that were sent.
  */
 public final class RaftMonitor implements Observer {
 
@@ -30,7 +30,7 @@ public final class RaftMonitor implements Observer {
     private final RaftTriggerEvents triggerEvents;
     private final ApplyOracle applies;
     private final List<RaftOracle> oracles;
-    private final RaftOracle[] releaseListeners;
+    private final RaftOracle[] durabilityListeners;
     private final RecoveryOracle recovery;
 
     /**
@@ -49,7 +49,7 @@ public final class RaftMonitor implements Observer {
         triggerEvents = new RaftTriggerEvents(simulation, group);
         VoteOracle votes = new VoteOracle();
         TermOracle terms = new TermOracle();
-        releaseListeners = new RaftOracle[] {votes, terms, recovery, commits};
+        durabilityListeners = new RaftOracle[] {votes, terms, recovery, commits};
         oracles = List.of(
                 group,
                 votes,
@@ -141,7 +141,7 @@ public final class RaftMonitor implements Observer {
 
     @Override
     public void afterDurabilityBarrier(SimNode node) {
-        for (RaftOracle oracle : releaseListeners) {
+        for (RaftOracle oracle : durabilityListeners) {
             oracle.afterDurabilityBarrier(node);
         }
     }

@@ -31,10 +31,10 @@ import java.util.stream.IntStream;
  */
 final class RecoveryOracle extends RaftOracle {
 
-    /** After this number of votes and acknowledgements, a server is checked even if none has crashed. */
+    /** The number of votes and acknowledgements between two checks that are not caused by a crash. */
     private static final int SAMPLING_INTERVAL = 200;
 
-    /** A copy receives its request within this time after its boot. */
+    /** The booted copy of a server receives its request within this time after the boot. */
     private static final long MAX_ARRIVAL_MICROS = 50_000;
 
     private static final RequestVoteReply MISSING_VOTE_REPLY = RequestVoteReply.getDefaultInstance();
@@ -169,7 +169,7 @@ final class RecoveryOracle extends RaftOracle {
     @SuppressWarnings("unchecked")
     private <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
             SimNode node, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
-        // the random numbers and the time must not tell the copy that this is no real restart
+        // the copy must not be able to tell from its random numbers or its clock that this is not a real restart
         long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
         NodeRuntime copy = new NodeRuntime(
                 node.address(),

@@ -19,7 +19,7 @@ import java.util.Map;
 final class TermOracle extends RaftOracle {
     private final Map<Address, Long> highestTerm = new HashMap<>();
 
-    /** The highest term in messages that were sent before the sender's term was on disk. */
+    /** By sender: the highest term in messages that were sent before the sender's term was on disk. */
     private final Map<Address, Long> highestTermBeforeFsync = new HashMap<>();
 
     /** A follower of the leader of {@code term}. */
@@ -27,7 +27,7 @@ final class TermOracle extends RaftOracle {
 
     /**
      * The highest commit index that a leader has announced to each follower. A leader may limit leaderCommit to the
-     * last index that the request covers. It may therefore announce a lower index after it has decremented nextIndex.
+     * last index that the request covers. So leaderCommit may decrease after the leader has decremented nextIndex.
      */
     private final Map<Follower, Long> leaderCommits = new HashMap<>();
 

@@ -28,8 +28,8 @@ final class VoteOracle extends RaftOracle {
     @Override
     void onSent(Message message, RequestVoteRequest request) {
         if (message.sentBeforeFsync()) {
-            // The candidate may lose its vote for itself in a crash: nobody else counts this vote, and after the
-            // restart, the server is no longer a candidate.
+            // The candidate's vote for itself is recorded only when it is durable. Losing it in a crash is harmless:
+            // nobody else counts this vote, and after the restart, the server is no longer a candidate.
             sentBeforeFsync
                     .computeIfAbsent(message.from(), address -> new ArrayList<>())
                     .add(message);

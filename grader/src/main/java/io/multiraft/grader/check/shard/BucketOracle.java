@@ -25,7 +25,7 @@ import java.util.function.Function;
 
 /**
  * Checks that no write is lost, repeated, or executed by the wrong group while buckets move. The oracle sees every
- * write that a server executes, and the values that the write has found.
+ * write that a server executes, and the values that were stored just before the write.
  *
  * <p>The first server that applies an entry represents its group. A group sends a bucket to the new owner only after
  * one of its servers has applied all writes to the bucket. The oracle therefore sees the writes of all groups to a
@@ -113,7 +113,7 @@ public final class BucketOracle implements Observer {
         this.groupOf = groupOf;
     }
 
-    /** How many writes were the first ones to a bucket after another group had written to it. */
+    /** How often two consecutive writes to a bucket were executed by different groups. */
     public long handovers() {
         return handovers;
     }
@@ -142,7 +142,10 @@ public final class BucketOracle implements Observer {
         }
     }
 
-    /** Records which chunks are sent. After the first one, the sender must not write until it owns the bucket again. */
+    /**
+     * Records which chunks are sent. Once a group has sent a chunk of a bucket, it must not write to this bucket until
+     * it owns the bucket again.
+     */
     @Override
     public void onSend(Message message) {
         if (message.methodName().equals("Pull") && message.isReply()) {
@@ -251,7 +254,7 @@ public final class BucketOracle implements Observer {
                     Property.LINEARIZABILITY,
                     write + " executed " + describe(command) + " on bucket " + bucketId
                             + ", which the group did not own."
-                            + explainLoss(write, bucket, sentVersion) + " Owners of bucket " + bucketId + ": "
+                            + explainLostOwnership(write, bucket, sentVersion) + " Owners of bucket " + bucketId + ": "
                             + configs.describeOwners(bucketId) + ".");
         }
         boolean moved = bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid();
@@ -259,7 +262,7 @@ public final class BucketOracle implements Observer {
         return new AppliedWrite(write.gid(), write.server(), write.index(), version.get());
     }
 
-    private static String explainLoss(AppliedWrite write, BucketHistory bucket, long sentVersion) {
+    private static String explainLostOwnership(AppliedWrite write, BucketHistory bucket, long sentVersion) {
         if (bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid()) {
             return " Before that, " + bucket.lastWrite.get() + " wrote to the bucket as its owner in version "
                     + bucket.lastWrite.get().configVersion() + ".";

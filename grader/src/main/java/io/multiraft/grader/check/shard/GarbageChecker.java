@@ -36,7 +36,8 @@ public final class GarbageChecker {
     }
 
     /**
-     * Describes the first such value that a server of the groups {@code gids} stores; empty if there is none.
+     * Describes the first value that a server of the groups {@code gids} stores although its group does not own the
+     * value's bucket; empty if there is none.
      *
      * @param serversOf returns the servers of a group
      */

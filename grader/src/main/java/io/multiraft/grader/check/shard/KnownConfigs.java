@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Collects the configurations that config servers have sent. Only config servers can know any others.
+ * Collects the configurations that config servers have sent. A configuration that was never sent can only be known to
+ * the config servers.
  */
 public final class KnownConfigs implements Observer {
     private static final String METHOD = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
@@ -68,9 +69,7 @@ public final class KnownConfigs implements Observer {
                 .findFirst();
     }
 
-    /**
-     * Lists all owners of {@code bucket} for messages, for example {@code group 1 from version 1, none from version 4}.
-     */
+    /** All owners of {@code bucket} as text, for example {@code group 1 from version 1, none from version 4}. */
     String describeOwners(int bucket) {
         StringBuilder owners = new StringBuilder();
         long previousOwner = Config.UNASSIGNED;

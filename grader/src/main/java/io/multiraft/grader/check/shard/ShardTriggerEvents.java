@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * Announces events of a migration, so that faults can be injected at critical times. An event is announced when a node
  * has handled a message. If the node has proposed a command in response, this command is not committed yet.
  *
- * <p>Stored fault schedules contain the texts of the constants, so these texts must not change.
+ * <p>Stored fault schedules contain the string values of the constants, so these values must not change.
  */
 public final class ShardTriggerEvents implements Observer {
 

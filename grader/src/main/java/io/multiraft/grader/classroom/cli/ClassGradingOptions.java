@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** How a submission is graded. */
 final class ClassGradingOptions {
-    /** By lab. These are fewer runs than in {@code ./lab grade}, because grading a class takes long. */
+    /** The default number of runs for each lab. It is lower than in {@code ./lab grade}, to save time. */
     private static final Map<String, Long> DEFAULT_SCHEDULES =
             Map.of("lab1", 5000L, "lab2", 2500L, "lab3", 600L, "lab4", 500L);
 
@@ -106,8 +106,9 @@ final class ClassGradingOptions {
     }
 
     /**
-     * Prints a warning if isolated code is going to run without a sandbox. Returns the mode for all submissions: a
-     * sandbox that works now is required, because nobody would see a later warning.
+     * Prints a warning if isolated code is going to run without a sandbox. Returns the sandbox mode for all
+     * submissions. If the sandbox works now, this mode requires it, because nobody would see the warning if the sandbox
+     * failed later.
      *
      * @throws IllegalArgumentException if a sandbox is required, but would not be used
      */

@@ -26,8 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "regrade",
         headerHeading = "Example: ./lab class regrade alice --why appeal%n%n",
-        description = "Grade one submission again. Both results are kept, and the new one counts. Instead of the"
-                + " defaults below, --seed, --schedules and --isolated have the values of the earlier result.",
+        description = "Grade one submission again. Both results are kept, and the new one counts. The options"
+                + " --seed, --schedules and --isolated default to their values in the earlier result, not to the"
+                + " defaults shown below.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ClassRegradeCommand implements Callable<Integer> {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of one submission in the format of Classroom 50, the successor of GitHub Classroom. Environment variables
- * that this platform sets describe the submission. If one is missing, its field is empty or gets another value.
+ * The result of one submission in the format of Classroom 50, the successor of GitHub Classroom. The platform describes
+ * the submission in environment variables. If a variable is missing, its field is empty or gets a default value.
  *
  * @param tests results of the tests that the student may see
  */
@@ -33,7 +33,8 @@ record Classroom50Result(
     /**
      * The result of a test.
      *
-     * @param output what the student should know about the result; not defined by the platform, which keeps it anyway
+     * @param output what the student should know about the result; the platform does not define this field, but
+     *     preserves it
      */
     record Test(
             @JsonProperty("test-name") String name,

@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The results of one submission in the format of Gradescope.
  *
- * @param output what concerns the whole submission
+ * @param output notes about the submission as a whole
  * @param outputFormat format of {@code output}
  * @param testOutputFormat format of the {@link Test#output} of all tests
  */

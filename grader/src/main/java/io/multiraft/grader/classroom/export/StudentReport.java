@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a student may see of a result: neither the seed nor the names of hidden tests. All export formats use it.
+ * The part of a result that a student may see. It contains neither the seed nor the names of hidden tests. All export
+ * formats use it.
  *
  * @param submission name of the submission
  * @param gradable false if the submission was not graded; the report then consists of one failed test with the reason

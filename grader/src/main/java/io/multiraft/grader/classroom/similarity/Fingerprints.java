@@ -15,8 +15,8 @@ import javax.lang.model.SourceVersion;
 
 /**
  * Fingerprints of the code of one submission: hashes of short sequences of tokens, selected by the winnowing algorithm
- * of Schleimer, Wilkerson and Aiken (SIGMOD 2003). If two submissions share a sequence of {@link #GUARANTEED_MATCH_LENGTH}
- * tokens, they also share a fingerprint.
+ * of Schleimer, Wilkerson and Aiken (SIGMOD 2003). If two submissions share a sequence of
+ * {@link #GUARANTEED_MATCH_LENGTH} tokens, they also share a fingerprint.
  */
 final class Fingerprints {
     /** Number of tokens in each sequence. Shorter sequences occur in unrelated programs, too. */
@@ -28,7 +28,7 @@ final class Fingerprints {
     /** Copied passages of at least this many tokens are always found. */
     static final int GUARANTEED_MATCH_LENGTH = TOKENS_PER_SEQUENCE + SEQUENCES_PER_WINDOW - 1;
 
-    /** A pair of backslashes, which begins no escape, or a Unicode escape (JLS 3.3). */
+    /** Matches a Unicode escape (JLS 3.3), or a pair of backslashes, which cannot begin such an escape. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u++(\\p{XDigit}{4}))");
 
     private final Map<Long, Place> places = new HashMap<>();
@@ -68,21 +68,24 @@ final class Fingerprints {
     private static List<Token> normalizedTokens(String source) {
         List<Token> normalized = new ArrayList<>();
         boolean isInImport = false;
-        String before = "";
+        String previousText = "";
         for (Token token : JavaTokens.of(decoded(source))) {
             String text = token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");
-            if (!isInImport && !isIgnored && !text.equals("@") && !before.equals("@")) {
+            if (!isInImport && !isIgnored && !text.equals("@") && !previousText.equals("@")) {
                 normalized.add(token.withText(normalized(token)));
             }
             isInImport &= !text.equals(";");
-            before = text;
+            previousText = text;
         }
         return normalized;
     }
 
-    /** The text as the compiler reads it. Otherwise, unusual line ends could make all code look like one comment. */
+    /**
+     * Decodes Unicode escapes and normalizes line ends, as the compiler does. Otherwise, unusual line ends could make
+     * all code look like one comment.
+     */
     private static String decoded(String source) {
         return ESCAPE.matcher(source)
                 .replaceAll(escape -> Matcher.quoteReplacement(

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Two submissions and the code that they share.
  *
- * @param similarity share of the smaller submission that the other one also contains, from 0 to 1
+ * @param similarity fraction of the smaller submission that the other one also contains, from 0 to 1
  * @param places where the shared code is, the longest piece first
  * @param sameTraces number of tests in which both behaved in the same way; correct solutions often do
  * @param comparedTraces number of tests that both have passed

@@ -25,18 +25,18 @@ final class ArchiveReader {
     private static final long MAX_UNPACKED_BYTES = 1_000_000_000;
     private static final int TAR_MAGIC_OFFSET = 257;
 
-    /** Memory for unpacking. A few bytes at the start of an archive can demand gigabytes. */
+    /** Memory limit for decompression. Without it, the header of an archive could demand gigabytes. */
     private static final int MAX_MEMORY_KIB = 100_000;
 
-    /** The headers of a tar entry, which include its name, are kept in memory. */
+    /** Limit for the headers of a tar entry, including its name, because they are kept in memory. */
     private static final long MAX_HEADER_BYTES = 1_000_000;
 
-    /** Entries can share their data or headers, so that even a small archive can take hours. */
+    /** Entries can share their data or headers, so without a limit, reading even a small archive could take hours. */
     private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
     private ArchiveReader() {}
 
-    /** Whether {@code file} is named like an archive, even of a format that cannot be read. */
+    /** Whether {@code file} is named like an archive, even if its format is not supported. */
     static boolean isArchive(Path file) {
         return file.getFileName().toString().matches("(?i).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
     }
@@ -106,7 +106,7 @@ final class ArchiveReader {
         int entries = 0;
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             checkLimits(++entries, deadlineNanos);
-            if (entry.isSparse()) { // its holes do not count as unpacked bytes
+            if (entry.isSparse()) { // its holes would bypass the limit on unpacked bytes
                 throw new RejectedSubmissionException(
                         Reason.UNREADABLE, "the archive contains the sparse file " + entry.getName());
             }

@@ -22,16 +22,19 @@ import java.util.stream.Stream;
 /**
  * Reads a Git repository that has no working tree, for example a copy made with {@code git clone --bare}.
  *
- * <p>The configuration of a repository can make Git start programs, and other files in it can refer to the repository of
- * somebody else. Git therefore works on a temporary repository with a configuration of its own, which contains only the
- * branches and uses the objects of the original.
+ * <p>The configuration of a repository can make Git start programs, and other files of the repository can refer to
+ * somebody else's repository. Git therefore works on a temporary repository. It has its own configuration and a copy of
+ * the branches, and uses the objects of the original.
  */
 final class GitRepository {
-    private static final List<String> BRANCHES = List.of("HEAD", "packed-refs", "refs", "reftable");
+    private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable");
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
-    /** A small repository can contain billions of empty folders, for which Git produces no output. */
+    /**
+     * A size limit is not enough: a small repository can contain billions of empty folders, for which Git produces no
+     * output.
+     */
     private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
     /** Overrides {@code .gitattributes}, which can change or hide the committed files, and make Git start GnuPG. */
@@ -58,7 +61,7 @@ final class GitRepository {
     static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
             throws RejectedSubmissionException {
         try {
-            requireNoOther(repository);
+            requireSelfContained(repository);
             Path temporary = Files.createTempDirectory("lab-git-");
             try {
                 copyBranches(repository, temporary);
@@ -74,7 +77,7 @@ final class GitRepository {
         }
     }
 
-    private static void requireNoOther(Path repository) throws IOException, RejectedSubmissionException {
+    private static void requireSelfContained(Path repository) throws IOException, RejectedSubmissionException {
         try (Stream<Path> files = Files.walk(repository)) {
             if (files.anyMatch(GitRepository::isLinkOrSpecialFile)
                     || Files.exists(repository.resolve("objects/info/alternates"))) {
@@ -92,7 +95,7 @@ final class GitRepository {
     }
 
     private static void copyBranches(Path repository, Path target) throws IOException {
-        for (String name : BRANCHES) {
+        for (String name : REF_PATHS) {
             for (Path file : FileAccess.filesIn(repository.resolve(name))) {
                 Path copy = target.resolve(repository.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
@@ -111,22 +114,21 @@ final class GitRepository {
                 text = new String(stream.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
             }
         }
-        // a multi-pack index can name the packs of another repository
+        // multiPackIndex is off, because such an index can name the packs of another repository
         return "[core]\nrepositoryformatversion = 1\nbare = true\nmultiPackIndex = false\n[extensions]\n"
                 + (SHA_256.matcher(text).find() ? "objectformat = sha256\n" : "")
                 + (Files.exists(repository.resolve("reftable")) ? "refstorage = reftable\n" : "");
     }
 
-    private static void readArchive(Path branches, Path objects, SourceFiles sources, Duration timeLimit)
+    private static void readArchive(Path gitDir, Path objects, SourceFiles sources, Duration timeLimit)
             throws IOException, RejectedSubmissionException {
         ProcessBuilder builder =
-                new ProcessBuilder("git", "--git-dir=" + branches.toAbsolutePath(), "archive", "--format=tar", "HEAD");
+                new ProcessBuilder("git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD");
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         builder.environment()
                 .put("GIT_OBJECT_DIRECTORY", objects.toAbsolutePath().toString());
-        builder.environment()
-                .put("GIT_CONFIG_GLOBAL", branches.resolve("config").toString());
+        builder.environment().put("GIT_CONFIG_GLOBAL", gitDir.resolve("config").toString());
         builder.environment().put("GIT_CONFIG_NOSYSTEM", "1");
         builder.environment().put("GIT_NO_REPLACE_OBJECTS", "1");
         builder.environment().put("GIT_ALLOC_LIMIT", MAX_ALLOCATION);

@@ -42,7 +42,7 @@ final class SourceFiles {
         }
         if (segments.contains("..")) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the archive contains the path " + path + ", which leads out of it");
+                    Reason.UNREADABLE, "the path " + path + " points outside the archive");
         } else if (path.indexOf('\0') >= 0) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the archive contains a path that is not valid: " + path.replace('\0', '?'));
@@ -70,10 +70,11 @@ final class SourceFiles {
 
     /** Whether a file is hidden, or was created by macOS or Maven. */
     private static boolean isGeneratedOrHidden(List<String> segments) {
-        int target = segments.indexOf("target");
-        int source = segments.indexOf("src");
+        // "target" is Maven's output folder if it comes before "src". After "src", it is the name of a package.
+        boolean isMavenOutput =
+                segments.stream().takeWhile(segment -> !segment.equals("src")).anyMatch("target"::equals);
         return segments.contains("__MACOSX")
                 || segments.stream().anyMatch(segment -> segment.startsWith(".") && !segment.equals(".."))
-                || (target >= 0 && (source < 0 || target < source)); // a package may be named "target"
+                || isMavenOutput;
     }
 }

@@ -29,7 +29,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     private static final String SOURCE_FOLDER = "src/main/java/";
     private static final int MAX_NAME_BYTES = 200;
 
-    /** Each folder takes kilobytes on the disk, but only two bytes of a path. */
+    /** Limits the depth of paths: two bytes of a path are enough to create a folder that takes kilobytes on disk. */
     private static final int MAX_PATH_SEGMENTS = 16;
 
     private static final Pattern PACKAGE =
@@ -80,7 +80,9 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             boolean isTooLong = segments.length > MAX_PATH_SEGMENTS
                     || Stream.of(segments)
                             .anyMatch(name -> name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES);
-            if (isTooLong || !code.subMap(path + "/", path + "0").isEmpty()) { // 0 is the character after the slash
+            // '0' follows '/' in ASCII, so this range contains the paths that begin with path + "/"
+            boolean isAlsoFolder = !code.subMap(path + "/", path + "0").isEmpty();
+            if (isTooLong || isAlsoFolder) {
                 throw new RejectedSubmissionException(
                         Reason.UNREADABLE,
                         "the path of a source file is too long, or is also that of a folder: " + path);

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public record Submission(String name, Path path) {
     private static final String ARCHIVE_ENDINGS = "(?i)(\\.tar)?\\.[a-z0-9]+$";
 
-    /** File systems allow 255 bytes, and the names of results and exports have an ending. */
+    /** File names can have 255 bytes. This limit leaves room for the file extensions of results and exports. */
     private static final int MAX_NAME_BYTES = 200;
 
     /**
@@ -72,7 +72,10 @@ public record Submission(String name, Path path) {
                 .toList();
     }
 
-    /** Returns {@code name}, changed if it is in {@code used}, because two submissions must not share a result. */
+    /**
+     * Returns a variant of {@code name} that is not in {@code used}, and adds it to this set. Two submissions with the
+     * same name would share a result.
+     */
     private static String unusedName(String name, Set<String> used) {
         String unused = name;
         while (!used.add(shortened(unused).toLowerCase(Locale.ROOT))) {
@@ -101,7 +104,7 @@ public record Submission(String name, Path path) {
                 && (Files.isDirectory(path) || ArchiveReader.isArchive(path) || Files.isSymbolicLink(path));
     }
 
-    /** The name of a folder or archive without its ending. */
+    /** The name of a folder or archive without its file extension. */
     private static String shortName(Path path) {
         String name = fullName(path);
         return name.replaceFirst(
@@ -109,8 +112,8 @@ public record Submission(String name, Path path) {
     }
 
     /**
-     * The name of a file without invisible characters, and in the composed form of Unicode. On macOS, names can have the
-     * other form.
+     * The name of a file in Unicode normalization form NFC (macOS may use NFD), with underscores in place of invisible
+     * characters.
      */
     private static String fullName(Path path) {
         return Normalizer.normalize(path.getFileName().toString(), Normalizer.Form.NFC)

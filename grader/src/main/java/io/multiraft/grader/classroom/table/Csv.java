@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 public final class Csv {
     private Csv() {}
 
-    /** A line with {@code cells}, including its end. */
+    /** A line with {@code cells}, including the line terminator. */
     public static String line(List<String> cells) {
         return cells.stream().map(Csv::cell).collect(Collectors.joining(",")) + "\r\n";
     }
 
     /**
-     * A cell. Spreadsheets would execute a text that begins like a formula, so an apostrophe comes before it; numbers
-     * stay as they are.
+     * Escapes the text of a cell. A text that begins like a formula is prefixed with an apostrophe, because
+     * spreadsheets would otherwise execute it. Numbers stay as they are.
      */
     private static String cell(String text) {
         boolean formula = text.matches("(?s)[=+\\-@\\t\\r].*") && !text.matches("-?\\d+(\\.\\d+)?");

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * How the points of the labs become grades. Instructors write these rules to a TOML file.
  *
  * @param weights how much each lab counts, for example {@code lab1 = 30}; if empty, all labs count the same
- * @param late what late submissions lose
- * @param daysLate how many days late each submission was, by lab and name
+ * @param late the penalty for late submissions
+ * @param daysLate how many days late each submission was, by lab and then by the name of the submission
  * @param corrections points that an instructor adds or takes away
  */
 public record GradingRules(
@@ -28,15 +28,15 @@ public record GradingRules(
         @JsonProperty("days-late") Map<String, Map<String, Integer>> daysLate,
         List<Correction> corrections) {
 
-    /** The rules without a file: all labs count the same, and no points are deducted or added. */
+    /** The rules that apply if there is no file: all labs count the same, and no points are deducted or added. */
     public static final GradingRules NONE = new GradingRules(null, null, null, null);
 
     /**
-     * What late submissions lose.
+     * The penalty for late submissions.
      *
      * @param percentPerDay percentage of the earned points that is lost for each late day
-     * @param freeDays number of late days in the whole term that cost nothing
-     * @param maxDays submissions that are more days late than this get no points; null if there is no limit
+     * @param freeDays number of late days without a penalty that each student has, for all labs together
+     * @param maxDays a submission that is late by more than this many days gets no points; null for no limit
      */
     public record LateRule(
             @JsonProperty("percent-per-day") double percentPerDay,
@@ -47,7 +47,7 @@ public record GradingRules(
      * Points that an instructor adds or takes away.
      *
      * @param points negative to take points away
-     * @param why reason, for the table
+     * @param why the reason, which the grade table shows as a remark
      */
     public record Correction(
             @JsonProperty(required = true) String submission,

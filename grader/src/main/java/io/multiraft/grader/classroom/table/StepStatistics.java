@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param graded number of submissions that were graded
  * @param complete how many of them have full marks
  * @param notStarted how many of them have not started the step
- * @param violations how many submissions violate each property, the most frequently violated one first
+ * @param violations for each property, the number of submissions that violate it; the highest number first
  */
 record StepStatistics(String step, int graded, int complete, int notStarted, Map<Property, Integer> violations) {
 

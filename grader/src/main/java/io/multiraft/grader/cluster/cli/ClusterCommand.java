@@ -11,6 +11,6 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {ClusterUpCommand.class, ClusterStatusCommand.class})
 public final class ClusterCommand {
-    /** Ends the example in the help of commands that connect to a cluster. */
+    /** Text that is appended to the help example of each command that connects to a cluster. */
     public static final String NEEDS_CLUSTER = "%n         (start a cluster first: ./lab cluster up)%n%n";
 }

@@ -32,6 +32,8 @@ final class ClusterUpCommand implements Callable<Integer> {
     private static final int DEFAULT_PORT = 6081;
     private static final int MAX_GROUPS = 100;
     private static final int MAX_REPLICAS = 7;
+
+    /** Leaves enough ports for the three config servers and the largest possible groups. */
     private static final int MAX_FIRST_PORT = 65_535 - 3 - MAX_GROUPS * MAX_REPLICAS;
 
     @Spec
@@ -91,7 +93,7 @@ final class ClusterUpCommand implements Callable<Integer> {
             print("  ./lab kv put greeting hello" + (data == null ? "" : " --data " + data));
             foreground.awaitStopped();
         }
-        return ExitCode.FAILURE;
+        return ExitCode.FAILURE; // servers stop only if they fail, or if the process is already exiting
     }
 
     private static void check(String option, Integer value, int min, int max) {

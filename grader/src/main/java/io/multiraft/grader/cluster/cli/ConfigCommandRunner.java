@@ -61,9 +61,9 @@ final class ConfigCommandRunner {
             throw new IllegalArgumentException("--timeout must be positive");
         }
         List<Address> configServers = addresses();
-        try (BlockingConfigClient session = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
+        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
             ConfigResult result = WaitingNotice.execute(
-                    () -> session.execute(command),
+                    () -> client.execute(command),
                     timeout,
                     () -> StatusQuery.query(configServers).describeMissingLeader("config servers"),
                     this::printError);
@@ -100,8 +100,8 @@ final class ConfigCommandRunner {
         } else if (result instanceof ConfigResult.Refused refused) {
             return printError("refused: " + refused.message());
         }
-        String doubt = command.hasQuery() ? "" : "; the change may still take effect";
-        return printError(((ConfigResult.GaveUp) result).reason() + doubt);
+        String caveat = command.hasQuery() ? "" : "; the change may still take effect";
+        return printError(((ConfigResult.GaveUp) result).reason() + caveat);
     }
 
     private int print(String text) {

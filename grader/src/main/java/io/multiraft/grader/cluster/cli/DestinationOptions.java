@@ -37,7 +37,7 @@ public final class DestinationOptions {
     private Path data;
 
     /** Whether one of these options was given. */
-    public boolean isGiven() {
+    public boolean isSpecified() {
         return servers != null || configServers != null || data != null;
     }
 

@@ -20,7 +20,7 @@ public final class KvCommand {
     private static final String KEY = "The key.";
     private static final String VALUE = "The value. Default: everything from standard input.";
 
-    /** Longer values do not fit into a message, whatever the limit of the server. */
+    /** Longer values do not fit into a gRPC message, even if the server is configured to accept them. */
     private static final int MAX_BYTES = 3 << 20;
 
     @Command(

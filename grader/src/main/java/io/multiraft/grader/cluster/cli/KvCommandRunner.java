@@ -46,10 +46,10 @@ final class KvCommandRunner {
         Destination target = destinationOptions.destination();
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
         ByteString keyBytes = ByteString.copyFromUtf8(key);
-        try (BlockingKvClient session = BlockingKvClient.open(
+        try (BlockingKvClient client = BlockingKvClient.open(
                 target.createClient(layers.loadRunnable(target.layers(), notice -> {}), options), timeout)) {
             KvResult result = WaitingNotice.execute(
-                    () -> session.execute(operation, keyBytes, value),
+                    () -> client.execute(operation, keyBytes, value),
                     timeoutSeconds,
                     () -> target.findMissing(keyBytes),
                     this::printError);
@@ -61,7 +61,7 @@ final class KvCommandRunner {
         if (result instanceof KvResult.Done) {
             return ExitCode.OK;
         } else if (result instanceof KvResult.Found found) {
-            PrintStream out = System.out; // for the value's unchanged bytes
+            PrintStream out = System.out; // a byte stream, so that the value is printed unchanged
             byte[] bytes = found.value().toByteArray();
             out.write(bytes, 0, bytes.length);
             out.println();
@@ -74,8 +74,8 @@ final class KvCommandRunner {
             printError("the key or the resulting value is too large: the limit is " + tooLarge.limitBytes() + " bytes");
             return ExitCode.CANNOT_START;
         }
-        String doubt = operation == Operation.GET ? "" : "; the write may still take effect";
-        printError("no result within " + timeoutSeconds + " s: " + ((KvResult.GaveUp) result).reason() + doubt);
+        String caveat = operation == Operation.GET ? "" : "; the write may still take effect";
+        printError("no result within " + timeoutSeconds + " s: " + ((KvResult.GaveUp) result).reason() + caveat);
         return ExitCode.FAILURE;
     }
 

@@ -142,7 +142,7 @@ final class ServerRunner {
         if (foreground.start()) {
             foreground.awaitStopped();
         }
-        return ExitCode.FAILURE;
+        return ExitCode.FAILURE; // a server stops only if it fails, or if the process is already exiting
     }
 
     /** Ends this process as soon as standard input ends or fails. Returns immediately. */

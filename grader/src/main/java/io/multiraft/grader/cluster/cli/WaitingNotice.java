@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tells the user what a client's command is waiting for if it has no result after a few seconds. Commands often take so
- * long if the servers have just been started: these may have to compile their code before they elect a leader.
+ * If a client's command has no result after a few seconds, tells the user what it is waiting for. This is common after
+ * the servers have just been started, because they may have to compile their code before they elect a leader.
  */
 final class WaitingNotice {
     /** Default timeout of a client's command in seconds; long enough for servers that have just been started. */

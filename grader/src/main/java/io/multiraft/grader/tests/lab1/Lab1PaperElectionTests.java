@@ -266,9 +266,9 @@ final class Lab1PaperElectionTests {
 
     /** All but one of the votes that n1 needs arrive, each of them twice. Then the last one arrives. */
     private static void checkMajorityNeeded(RaftNodeUnderTest n1, int groupSize) {
-        int votesNeeded = groupSize / 2;
+        int peerVotesNeeded = groupSize / 2;
         long term = n1.awaitElection().request().getTerm();
-        for (int peer = 3; peer < 2 + votesNeeded; peer++) {
+        for (int peer = 3; peer < 2 + peerVotesNeeded; peer++) {
             Incoming<RequestVoteRequest> request = n1.awaitVoteRequest(peer);
             n1.receiveVoteReply(request, true);
             n1.receiveVoteReply(request, true);
@@ -278,16 +278,16 @@ final class Lab1PaperElectionTests {
                 Property.ELECTION_SAFETY,
                 MAJORITY,
                 "n1 became the leader of term " + term + " in a group of " + groupSize + " with "
-                        + Quantity.of(votesNeeded - 1, "vote") + " besides its own");
+                        + Quantity.of(peerVotesNeeded - 1, "vote") + " besides its own");
         if (groupSize == 2) {
             n1.becomeLeader();
             return;
         }
-        n1.receiveVoteReply(n1.awaitVoteRequest(2 + votesNeeded), true);
+        n1.receiveVoteReply(n1.awaitVoteRequest(2 + peerVotesNeeded), true);
         n1.expect(
                 n1.isLeaderWithin(TOLERANCE, term),
                 MAJORITY,
-                "n1 received " + Quantity.of(votesNeeded, "vote") + " besides its own in term " + term
+                "n1 received " + Quantity.of(peerVotesNeeded, "vote") + " besides its own in term " + term
                         + " in a group of " + groupSize + NO_HEARTBEAT);
     }
 
@@ -374,8 +374,8 @@ final class Lab1PaperElectionTests {
     }
 
     /**
-     * Expects that n1, which must be in term {@code currentTerm}, does not vote for {@code n<candidate>} in {@code
-     * term}.
+     * Expects that n1, which must be in term {@code currentTerm}, does not vote for {@code n<candidate>} in
+     * {@code term}.
      */
     private static void expectVoteDenied(
             RaftNodeUnderTest n1, int candidate, long term, long currentTerm, String rule) {

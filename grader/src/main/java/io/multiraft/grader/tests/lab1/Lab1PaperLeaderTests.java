@@ -115,7 +115,7 @@ final class Lab1PaperLeaderTests {
         checkStaleRejections(trial.nodeWithScriptedPeers(3));
     }
 
-    /** n2 acknowledges three entries. Its reply arrives after n1 has lost them and has been elected again. */
+    /** n2 acknowledges three entries. Its reply arrives after n1 has lost these entries and has been re-elected. */
     private static void checkReplyFromEarlierTerm(RaftNodeUnderTest n1) {
         long firstTerm = n1.becomeLeader(2, 3);
         ProposedEntry lost = propose(n1, "lost 1");
@@ -162,7 +162,7 @@ final class Lab1PaperLeaderTests {
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
     }
 
-    /** n3 rejects many requests, but its rejections arrive only after its log matches the leader's. */
+    /** n3 rejects many requests, but the rejections reach n1 only when the log of n3 already matches the leader's. */
     private static void checkStaleRejections(RaftNodeUnderTest n1) {
         n1.fillLog(2, 1, 1, 1);
         n1.becomeLeader(3);
@@ -177,14 +177,15 @@ final class Lab1PaperLeaderTests {
         expectCommitted(n1, propose(n1, "y"), "y", n2, n3);
 
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
-        int requests = n3.requestsWithEntries();
+        int requestsBefore = n3.requestsWithEntries();
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(5), n2, n3);
         n1.expect(
-                n3.requestsWithEntries() == requests,
+                n3.requestsWithEntries() == requestsBefore,
                 Property.RPC_BUDGET,
                 "Leaders 3: ignore a rejection that is older than a successful reply.",
                 "n1 received rejections that n3 had sent before its log matched, and then sent "
-                        + (n3.requestsWithEntries() - requests) + " more requests with entries that n3 already had");
+                        + (n3.requestsWithEntries() - requestsBefore)
+                        + " more requests with entries that n3 already had");
     }
 
     // ---- Figure 7 -------------------------------------------------------------------------------------------------

@@ -25,11 +25,11 @@ final class Lab1PaperPersistenceTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
     private static final String TERM =
-            "currentTerm is persistent: save it before you reply, and load it after a" + " restart (Figure 2).";
+            "currentTerm is persistent: save it before you reply, and load it after a restart (Figure 2).";
     private static final String VOTE =
-            "votedFor is persistent: save it before you reply, and load it after a" + " restart (Figure 2).";
+            "votedFor is persistent: save it before you reply, and load it after a restart (Figure 2).";
     private static final String LOG =
-            "log[] is persistent: save changes before you reply, and load it after a" + " restart (Figure 2).";
+            "log[] is persistent: save changes before you reply, and load it after a restart (Figure 2).";
 
     // ---- term and vote --------------------------------------------------------------------------------------------
 
@@ -174,7 +174,8 @@ final class Lab1PaperPersistenceTests {
         RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
         n1.expect(
                 reply.getVoteGranted() && reply.getTerm() == term,
-                "RequestVote 2: in each term, grant the vote to the first candidate whose log is at least as up-to-date.",
+                "RequestVote 2: in each term, grant the vote to the first candidate whose log is at least as up-to-date"
+                        + " as yours.",
                 "n1 received a RequestVote from n" + candidate + " in term " + term + ", and replied "
                         + reply.getVoteGranted() + " with term " + reply.getTerm());
     }
@@ -214,7 +215,7 @@ final class Lab1PaperPersistenceTests {
                         + ", although it had acknowledged the entry at that index before the restart");
     }
 
-    /** Checks the last log entry in the node's next vote request; returns the term of that request. */
+    /** Checks that n1's next vote request names this last log entry; returns the term of that request. */
     private static long expectLastEntry(RaftNodeUnderTest n1, long index, long term) {
         RequestVoteRequest voteRequest = n1.awaitElection().request();
         n1.expect(

@@ -17,8 +17,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Order;
 
 /**
- * Tests for the rules of the Raft paper on followers and their logs (Figure 2, AppendEntries; §5.3 and §5.4.1; Figure
- * 7). The entry at index 3 with term 2 is written {@code 3@2}; its command is the same text.
+ * Tests for the rules of the Raft paper on followers and their logs (Figure 2, AppendEntries; §5.3 and §5.4.1;
+ * Figure 7). The entry at index 3 with term 2 is written {@code 3@2}; its command is the same text.
  */
 @Order(2)
 final class Lab1PaperReplicationTests {
@@ -36,7 +36,7 @@ final class Lab1PaperReplicationTests {
     private static final String COMMIT =
             "AppendEntries 5: set commitIndex to leaderCommit, but no higher than the last entry of the request.";
 
-    /** Explains to students how messages write entries. */
+    /** Explains the notation for entries; appended to the failure messages that use it. */
     private static final String NOTATION = " (3@2 is the entry at index 3 with term 2)";
 
     // ---- votes ----------------------------------------------------------------------------------------------------
@@ -105,7 +105,7 @@ final class Lab1PaperReplicationTests {
         checkLargeTerms(trial.nodeWithScriptedPeers(3));
     }
 
-    /** Terms have 64 bits. A boxed term must be compared with equals. */
+    /** Detects code that stores a term in an {@code int}, or compares boxed terms with {@code ==}. */
     private static void checkLargeTerms(RaftNodeUnderTest n1) {
         long large = 3_000_000_000L;
         n1.fillLog(2, 300, 300, large);
@@ -267,7 +267,7 @@ final class Lab1PaperReplicationTests {
         }
     }
 
-    /** Checks the last log entry in the node's next vote request. */
+    /** Checks that n1's next vote request names this last log entry. */
     private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, String rule) {
         RequestVoteRequest voteRequest = n1.awaitElection().request();
         n1.expect(

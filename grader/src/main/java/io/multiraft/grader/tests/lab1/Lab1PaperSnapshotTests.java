@@ -102,14 +102,15 @@ final class Lab1PaperSnapshotTests {
                 SEND_SNAPSHOT,
                 "n1 did not send a complete snapshot to n3, whose log is empty, in the last " + TIMEOUT.toSeconds()
                         + " s");
-        int chunks = n3.chunks().size();
+        int chunksBefore = n3.chunks().size();
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(2), n3);
         n3.acceptOnly(any -> true);
         n1.expect(
-                n3.chunks().size() <= chunks + 3,
+                n3.chunks().size() <= chunksBefore + 3,
                 Property.RPC_BUDGET,
                 "Log compaction: once a follower has installed a snapshot, continue with AppendEntries (§7).",
-                "n1 sent n3 " + (n3.chunks().size() - chunks) + " more chunks after n3 had installed the snapshot");
+                "n1 sent n3 " + (n3.chunks().size() - chunksBefore)
+                        + " more chunks after n3 had installed the snapshot");
     }
 
     @Graded(step = "1D", points = 1, title = "a leader resends lost chunks, and restarts a snapshot on request")
@@ -159,7 +160,10 @@ final class Lab1PaperSnapshotTests {
         return last;
     }
 
-    /** Waits for the next chunk with this offset to n3. n3, whose log is empty, rejects entries that follow others. */
+    /**
+     * Waits until n1 sends n3 a chunk with this offset. Meanwhile n3, whose log is empty, rejects each AppendEntries
+     * with a prevLogIndex above 0.
+     */
     private static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset) {
         return awaitChunk(n1, next -> next == offset, "chunk with offset " + offset);
     }
@@ -404,9 +408,8 @@ final class Lab1PaperSnapshotTests {
                 n1.installSnapshot(2, older.chunk("n2", 1, 2 * RECORDS_PER_CHUNK, RECORDS_PER_CHUNK)),
                 RECORDS_PER_CHUNK);
 
-        // The older snapshot has a record for the entry at index 3, which n1 has already received. In the newer log,
-        // this
-        // entry has no command, so the newer snapshot has no such record.
+        // n1 has already received the older snapshot's record for the entry at index 3. In the newer log, this entry
+        // has no command, so the newer snapshot has no such record.
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2);
         log[2] = entry(1, "");
         ScriptedSnapshot newer = ScriptedSnapshot.afterEntry(log, 11);
@@ -506,7 +509,7 @@ final class Lab1PaperSnapshotTests {
                 "n1 has applied index " + n1.lastApplied() + ", but index " + index + " is committed");
     }
 
-    /** Checks the last log entry in the node's next vote request. */
+    /** Checks that n1's next vote request names this last log entry. */
     private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, String rule) {
         RequestVoteRequest voteRequest = n1.awaitElection().request();
         n1.expect(

@@ -119,11 +119,11 @@ final class Lab1ScenarioPersistenceTests {
                         + cluster.leaderTerm() + " has a leader now");
 
         for (int round = 0; round < 10; round++) {
-            long last = cluster.leaderTerm();
+            long previousTerm = cluster.leaderTerm();
             cluster.crash(cluster.awaitLeader());
-            cluster.await(Duration.ofSeconds(10), () -> cluster.highestTerm() > last);
-            IntStream.of(cluster.others()).filter(cluster::isUp).forEach(node -> {
-                // during the election: the server may have voted, and may be asked for its vote again
+            cluster.await(Duration.ofSeconds(10), () -> cluster.highestTerm() > previousTerm);
+            IntStream.rangeClosed(1, cluster.size()).filter(cluster::isUp).forEach(node -> {
+                // An election is in progress: the server may have voted, and may be asked for its vote again.
                 cluster.crash(node);
                 cluster.restart(node);
             });

@@ -70,7 +70,7 @@ final class Lab1ScenarioReplicationTests {
         long bytesBefore = cluster.bytesSent();
         cluster.commit(10).ofBytes(5_000).onServers(3);
         long sentBytes = cluster.bytesSent() - bytesBefore;
-        // twice as much as the commands need, because there are other messages, and commands may be sent again
+        // The limit is twice what the commands need: there are other messages, and commands may be sent again.
         cluster.expect(
                 sentBytes <= 200_000,
                 Property.SIZE_BUDGET,
@@ -342,7 +342,7 @@ final class Lab1ScenarioReplicationTests {
         cluster.commit(200).ofBytes(1_000).onServers(1);
         cluster.awaitAllCaughtUp();
         long sentBytes = cluster.bytesSentTo(slowServer) - bytesBefore;
-        // 5 times the size of the commands, because some of them may be sent again
+        // The limit is 5 times the size of the commands, because some of them may be sent again
         cluster.expect(
                 sentBytes <= 5 * 200_000,
                 Property.SIZE_BUDGET,

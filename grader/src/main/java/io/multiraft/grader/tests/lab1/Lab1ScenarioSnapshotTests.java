@@ -131,8 +131,8 @@ final class Lab1ScenarioSnapshotTests {
     // ---- steps and expectations -----------------------------------------------------------------------------------
 
     /**
-     * Isolates followers and leaders in turn, or crashes them if {@code crash}. They often miss so many entries that
-     * the other servers have already removed some of them from their logs.
+     * Isolates followers and leaders in turn, or crashes them if {@code crash}. The victim often lags so far that
+     * the other servers have already removed entries that it needs from their logs.
      */
     private static void makeServersMissEntries(RaftCluster cluster, boolean crash) {
         for (int round = 0; round < 10; round++) {
@@ -160,7 +160,7 @@ final class Lab1ScenarioSnapshotTests {
             cluster.crash(victim);
             cluster.restart(victim);
             cluster.isolate(victim);
-            cluster.runMillis(500); // it starts an election with the log that it has recovered from disk
+            cluster.runMillis(500); // the victim starts an election with the log that it has recovered from disk
             cluster.rejoin(victim);
         }
     }

@@ -50,8 +50,8 @@ final class ScriptedFollower {
     }
 
     /**
-     * From now on, the follower accepts only requests that match {@code filter}. Others are lost, unless it rejects
-     * them because its log does not match.
+     * From now on, the follower accepts only requests that match {@code filter}. Any other request is rejected as usual
+     * if the log does not match, and otherwise gets no reply.
      */
     void acceptOnly(Predicate<AppendEntriesRequest> filter) {
         requestFilter = filter;
@@ -233,7 +233,7 @@ final class ScriptedFollower {
                         .build());
     }
 
-    /** The records received so far of the latest snapshot. */
+    /** The latest snapshot's records that have been received so far. */
     List<SnapshotRecord> records() {
         return records;
     }

@@ -31,7 +31,7 @@ final class Lab2ClientTests {
     private static final KvCommand GET = command(Operation.GET, "k", "");
     private static final Duration SHORT_TIME = Duration.ofMillis(20);
 
-    /** Stands for the leader hints of two servers that name each other. */
+    /** Not an address, but a placeholder: each of the two servers names the other one as the leader. */
     private static final String EACH_OTHER = "each other";
 
     /** Checks that the client reports a result as soon as it has received the reply that {@code replyName} names. */
@@ -209,7 +209,7 @@ final class Lab2ClientTests {
 
     @Graded(step = "2B", points = 1, title = "a client backs off while there is no leader", runs = 2)
     void aClientBacksOffWhileThereIsNoLeader(KvTrial trial) {
-        // the servers n1 and n2 name no leader, each other, n2, or a server that the client does not know
+        // four cases for the leader hints of n1 and n2: none, each other, always n2, or an unknown server
         for (String hint : new String[] {"", EACH_OTHER, "n2", "unknown-server"}) {
             ClientUnderTest client = trial.clientWithScriptedServers(2, OPTIONS);
             client.submit(APPEND);
@@ -222,8 +222,8 @@ final class Lab2ClientTests {
                     return request.isPresent();
                 });
             }
-            // a hint at another server may be followed immediately, so there can be two requests in each backoff time;
-            // 10 more are tolerated
+            // a leader hint may be followed immediately, so there can be two requests per backoff interval;
+            // 10 more requests are tolerated
             long maxRequests = 2 * end.toMillis() / OPTIONS.backoff().toMillis() + 10;
             client.expect(
                     client.requestCount() <= maxRequests,
@@ -304,8 +304,7 @@ final class Lab2ClientTests {
             points = 1,
             title = "a client gives up at its deadline, and reports TOO_LARGE and NO_SUCH_KEY as results",
             runs = 2)
-    // the next command is not executed, but refused; the name stays as it is because the seeds are derived from it
-    void aClientGivesUpAtItsDeadlineAndExecutesTheNextCommand(KvTrial trial) {
+    void aClientGivesUpAtItsDeadlineAndReportsFinalErrors(KvTrial trial) {
         KvClientOptions options = OPTIONS.withDeadline(Duration.ofSeconds(3));
         ClientUnderTest client = trial.clientWithScriptedServers(3, options);
         PendingResult<KvResult> pending = client.submit(APPEND);

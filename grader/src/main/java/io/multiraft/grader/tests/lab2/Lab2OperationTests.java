@@ -270,7 +270,7 @@ final class Lab2OperationTests {
             StoreClient client = cluster.nonRetryingClient();
             client.put("k", "0");
             Duration begin = cluster.now();
-            long requests = cluster.requestsSent();
+            long requestsBefore = cluster.requestsSent();
             for (int i = 0; i < 100; i++) {
                 client.put("k", "value " + i);
             }
@@ -282,7 +282,7 @@ final class Lab2OperationTests {
                             + (size == 1 ? "" : " and one to its followers")
                             + ". It may take at most 20 ms, but it took "
                             + millis + " ms on average. Does it wait for a timer?");
-            long requestsPerPut = (cluster.requestsSent() - requests) / 100;
+            long requestsPerPut = (cluster.requestsSent() - requestsBefore) / 100;
             long maxRequestsPerPut = 1 + 3L * (size - 1); // 3 to each follower, and one more as a margin
             cluster.expect(
                     requestsPerPut <= maxRequestsPerPut,

@@ -65,7 +65,7 @@ final class Lab2ReadTests {
         return index;
     }
 
-    /** For 300 ms, the peers from {@code firstPeer} to {@code lastPeer} accept what n1 sends as leader of its term. */
+    /** For 300 ms, the peers {@code firstPeer} to {@code lastPeer} accept the AppendEntries of n1's current term. */
     private static void replyToAppendEntries(RaftNodeUnderTest n1, int firstPeer, int lastPeer) {
         long term = n1.leaderTerm();
         for (int i = 0; i < 30; i++) {
@@ -155,7 +155,7 @@ final class Lab2ReadTests {
                 LEADERSHIP_RULE,
                 "n1 returned a read index for a second read, but it had received replies only to requests that it had"
                         + " sent before this read arrived");
-        // after the third read, replies to earlier requests arrive, two of them for the second time
+        // replies to earlier requests arrive after the third read; two of these replies are duplicates
         PendingResult<ReadIndex> thirdRead = n1.readIndex();
         n1.run(Duration.ofMillis(2));
         heartbeats.forEach(n1::receiveSuccess);
@@ -350,8 +350,7 @@ final class Lab2ReadTests {
     }
 
     @Graded(step = "2D", points = 1, title = "reads write nothing to the log and do not wait for a timer", runs = 3)
-    // a read takes two round trips; the name stays as it is because the seeds are derived from it
-    void readsWriteNothingToTheLogAndTakeOneRoundTrip(KvTrial trial) {
+    void readsWriteNothingToTheLogAndWaitForNoTimer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
         int leader = cluster.awaitLeader();
@@ -414,8 +413,8 @@ final class Lab2ReadTests {
             int oldLeader = cluster.awaitLeader();
             String oldValue = Integer.toString(round - 1);
             client.expectValue("k", oldValue, Property.LINEARIZABILITY, "it was put last");
-            GraderClient<KvRequest> directClient =
-                    cluster.graderClient(50 + round); // sends its requests only to the old leader
+            // this client sends its requests only to the old leader
+            GraderClient<KvRequest> directClient = cluster.graderClient(50 + round);
             List<KvReply> replies = new ArrayList<>();
             boolean pause = round % 2 == 1;
             if (pause) {

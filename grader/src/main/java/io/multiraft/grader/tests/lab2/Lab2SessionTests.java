@@ -43,7 +43,7 @@ final class Lab2SessionTests {
                 "The reply to " + request + " must be OK, but it was " + reply.getError());
     }
 
-    /** Checks the value of {@code key}: a new client reads it. */
+    /** Reads {@code key} with a new client, and checks the value. */
     private static void expectValue(KvCluster cluster, int server, String key, String expected, String why) {
         GraderClient<KvRequest> reader = cluster.graderClient(cluster.random().nextLong());
         KvReply reply = call(cluster, reader, server, reader.request(1, command(Operation.GET, key, "")));
@@ -82,7 +82,7 @@ final class Lab2SessionTests {
         call(cluster, graderClient, leader, put);
         expectValue(cluster, leader, "k", "theirs", "the later put of \"mine\" was a duplicate of the first one");
 
-        // an error reply is repeated as well
+        // a duplicate of a command that has failed gets the same error again
         KvRequest earlyDelete = graderClient.request(4, command(Operation.DELETE, "late", ""));
         expectErrorAlsoForDuplicate(cluster, call(cluster, graderClient, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
         call(cluster, other, leader, other.request(2, command(Operation.PUT, "late", "here")));

@@ -69,7 +69,7 @@ final class Lab2SnapshotTests {
         int leader = cluster.awaitLeader();
         int laggingServer = cluster.nodeAfter(leader);
         GraderClient<KvRequest> graderClient = cluster.graderClient(41);
-        // all servers have the session after the client's first command, and the lagging one misses the second
+        // the client's first command creates its session on all servers; the lagging server misses the second command
         cluster.call(
                 graderClient, leader, graderClient.request(1, command(Operation.PUT, "k", "-")), Duration.ofSeconds(3));
         cluster.awaitAllCaughtUp();

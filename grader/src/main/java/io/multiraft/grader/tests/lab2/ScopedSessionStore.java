@@ -37,8 +37,8 @@ final class ScopedSessionStore implements Application<KvCommand> {
         return command(DROP, Integer.toString(scope));
     }
 
-    private static KvCommand command(String what, String scopes) {
-        return KvCommands.command(Operation.PUT, what, scopes);
+    private static KvCommand command(String action, String scopes) {
+        return KvCommands.command(Operation.PUT, action, scopes);
     }
 
     @Override

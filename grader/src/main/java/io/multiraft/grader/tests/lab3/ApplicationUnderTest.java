@@ -48,7 +48,7 @@ final class ApplicationUnderTest {
         return state;
     }
 
-    /** Executes a command that was received by a server with the same number of buckets. */
+    /** Executes a command that was received by a server with as many buckets as this one. */
     ConfigReply execute(ConfigCommand command) {
         return execute(command, nBuckets);
     }

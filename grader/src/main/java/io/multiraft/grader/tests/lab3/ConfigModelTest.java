@@ -143,7 +143,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         this.generator = new ConfigCommandGenerator(nBuckets, random.nextBoolean() ? 0 : 5_000_000_000L, 6);
     }
 
-    /** The random steps of the given {@code kinds} that belong to the seed of {@code trial}. */
+    /** Random steps of the given {@code kinds}, generated from the seed of {@code trial}. */
     static RandomSteps<ScriptedStep<Kind>> random(ConfigTrial trial, List<Kind> kinds) {
         return new RandomSteps<>(
                 ScriptedStep.draw(kinds, MAX_STEPS, SimRandom.of(trial.seed(), 0x53544550)),
@@ -185,8 +185,8 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
             case QUERY -> {
                 long latest = versions.size() - 1L;
                 long older = queriesAllVersions ? step.amount() % versions.size() : latest;
-                long[] numbers = {older, latest, -1, latest + 1, -2, Long.MIN_VALUE, 1L << 32};
-                query(n1, numbers[step.choice() % numbers.length]);
+                long[] candidates = {older, latest, -1, latest + 1, -2, Long.MIN_VALUE, 1L << 32};
+                query(n1, candidates[step.choice() % candidates.length]);
             }
             case CATCH_UP -> catchUp(1 + step.amount() % 5);
             case RESTART -> {
@@ -248,7 +248,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         expectLatest(n1, "has executed " + description);
     }
 
-    /** Rules 4 and 6 of step 3C: the first command has fixed another number of buckets than that of n1. */
+    /** Rules 4 and 6 of step 3C: a server must stop if the first command has a different number of buckets. */
     private void expectStop(ConfigCommand command, String description) {
         Server server = new Server("another server");
         try {
@@ -334,7 +334,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
                         + ", but is " + describe(reply));
     }
 
-    /** Rule 6 of step 3B, and rule 1 of step 3C. */
+    /** Queries a version and checks the reply (rule 6 of step 3B, and rule 1 of step 3C). */
     private void query(Server server, long version) {
         ConfigReply reply = server.query(version);
         boolean exists = version >= -1 && version < versions.size();

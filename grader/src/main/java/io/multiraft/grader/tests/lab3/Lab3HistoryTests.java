@@ -96,7 +96,7 @@ final class Lab3HistoryTests {
             cluster.isolate(other);
             cluster.awaitLeader();
             cluster.rejoin(other);
-            // first, because some leaders commit the entries of earlier terms only when they receive a query
+            // query before waiting: some leaders commit the entries of earlier terms only when they receive a query
             List<Config> after = queryAllVersions(cluster, client, newest);
             cluster.awaitAllCaughtUp();
             cluster.expect(
@@ -165,12 +165,12 @@ final class Lab3HistoryTests {
         }
     }
 
-    private static void expectSameConfig(Config expected, Config found, String history) {
+    private static void expectSameConfig(Config expected, Config found, String event) {
         if (!found.equals(expected)) {
             throw new Violation(
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
-                    "A server that " + history
+                    "A server that " + event
                             + " must compute the same configuration as the other servers. Its latest"
                             + " configuration is " + ConfigJson.write(found) + ", and that of another server is "
                             + ConfigJson.write(expected)

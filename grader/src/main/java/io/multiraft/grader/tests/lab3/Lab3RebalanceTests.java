@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** Tests the rebalancer, a pure function of the owners of all buckets and the set of groups. */
+/** Tests the rebalancer, a pure function of two arguments: the owner of each bucket, and the set of groups. */
 final class Lab3RebalanceTests {
 
     private static List<Long> rebalanceAndCheck(
@@ -44,7 +44,7 @@ final class Lab3RebalanceTests {
 
     /**
      * Unboxes a gid, so that the caller boxes it again. Then equal gids above 127 are different objects, as in a real
-     * server, and a comparison with {@code ==} fails.
+     * server, and a rebalancer that compares them with {@code ==} fails the test.
      */
     private static long unboxed(Long boxed) {
         return boxed;

@@ -194,9 +194,9 @@ final class Lab3ServiceTests {
         Config latest = server.latest();
         expectRefused(
                 cluster,
-                server.execute(joinUpTo(latest, Config.MAX_ENCODED_BYTES + 1)),
+                server.execute(joinToReachSize(latest, Config.MAX_ENCODED_BYTES + 1)),
                 "A Join that makes the configuration one byte too long");
-        ConfigReply longest = server.execute(joinUpTo(latest, Config.MAX_ENCODED_BYTES));
+        ConfigReply longest = server.execute(joinToReachSize(latest, Config.MAX_ENCODED_BYTES));
         cluster.expect(
                 longest.getError() == ErrorCode.OK,
                 Property.PROTOCOL,
@@ -205,16 +205,17 @@ final class Lab3ServiceTests {
     }
 
     /** A Join without rebalancing that makes the version after {@code latest} exactly {@code bytes} long. */
-    private static ConfigCommand joinUpTo(Config latest, int bytes) {
+    private static ConfigCommand joinToReachSize(Config latest, int bytes) {
         List<Address> addresses = new ArrayList<>();
-        int missing = bytes - sizeAfterJoin(latest, addresses);
-        for (int number = 100; number < 99 + missing / (Config.MAX_ADDRESS_LENGTH + 3); number++) {
+        int missingBytes = bytes - sizeAfterJoin(latest, addresses);
+        for (int number = 100; number < 99 + missingBytes / (Config.MAX_ADDRESS_LENGTH + 3); number++) {
             addresses.add(new Address(number + "x".repeat(Config.MAX_ADDRESS_LENGTH - 3)));
         }
-        // two more addresses fill the gap: one is not enough, because a length above 127 takes another byte
-        for (int first = (bytes - sizeAfterJoin(latest, addresses)) / 2; first > 0; first--) {
+        // Two more addresses fill the gap. A single address could not fill a gap of every size, because the length
+        // prefix grows by one byte for lengths above 127.
+        for (int firstLength = (bytes - sizeAfterJoin(latest, addresses)) / 2; firstLength > 0; firstLength--) {
             List<Address> filled = new ArrayList<>(addresses);
-            filled.add(new Address("y".repeat(first)));
+            filled.add(new Address("y".repeat(firstLength)));
             int rest = bytes - sizeAfterJoin(latest, filled);
             filled.add(new Address("z".repeat(rest - (rest > 129 ? 3 : 2))));
             if (sizeAfterJoin(latest, filled) == bytes) {
@@ -302,7 +303,7 @@ final class Lab3ServiceTests {
         checkRefusalIsFinal(cluster, client, retryingClient, sequence + 1);
     }
 
-    /** A client relies on the reply that its command was refused, so a late copy must not be executed either. */
+    /** A client relies on a refusal being final, so a late copy of a refused command must be refused, too. */
     private static void checkRefusalIsFinal(
             ConfigCluster cluster, ConfigCluster.Client client, ScriptedPeer retryingClient, long sequence) {
         ConfigRequest request = ConfigRequest.newBuilder()

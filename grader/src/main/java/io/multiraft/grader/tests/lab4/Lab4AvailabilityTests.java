@@ -29,10 +29,10 @@ final class Lab4AvailabilityTests {
     /** One millisecond, in microseconds. */
     private static final long MS = 1_000;
 
-    /** Maximum time in which a command gets a result if its bucket does not move. */
+    /** A command must get a result within this time if its bucket does not move. */
     private static final Duration UNMOVED_BUCKET_TIMEOUT = Duration.ofMillis(1_500);
 
-    /** Maximum time in which a command gets a result if its bucket moves, and both owners are reachable. */
+    /** A command must get a result within this time if its bucket moves, and both owners are reachable. */
     private static final Duration MOVED_BUCKET_TIMEOUT = Duration.ofSeconds(4);
 
     /**
@@ -121,7 +121,8 @@ final class Lab4AvailabilityTests {
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
         long first = 1L + trial.random().nextInt(2);
-        for (long downGid : List.of(first, 3 - first)) { // both, because group 3 may pull from either of them first
+        // groups 1 and 2 are down in turn, because group 3 may pull from either of them first
+        for (long downGid : List.of(first, 3 - first)) {
             checkBucketsFromTheRunningGroupAreServed(cluster, downGid);
             cluster.join(1, 2);
             cluster.leave(3);
@@ -266,7 +267,7 @@ final class Lab4AvailabilityTests {
         cluster.expectAllWrites(client, "a bucket must move with all of its data");
     }
 
-    /** Crashes a group, or disconnects it from all other groups. */
+    /** Crashes a group if {@code crashed}; otherwise disconnects it from all other groups. */
     private static void makeUnreachable(ShardCluster cluster, long unreachableGid, boolean crashed) {
         if (crashed) {
             cluster.group(unreachableGid).crashAll();
@@ -277,7 +278,7 @@ final class Lab4AvailabilityTests {
                 .forEach(gid -> cluster.disconnectGroups(unreachableGid, gid));
     }
 
-    /** Creates a configuration with which group {@code unreachableGid} loses buckets. */
+    /** Creates a configuration in which group {@code unreachableGid} loses buckets. */
     private static void moveBucketsFrom(ShardCluster cluster, ShardTrial trial, long unreachableGid, int joinedGroups) {
         List<Long> leaving = new ArrayList<>(List.of(unreachableGid));
         if (trial.random().nextBoolean()) {

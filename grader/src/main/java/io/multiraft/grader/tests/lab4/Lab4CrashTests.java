@@ -118,8 +118,8 @@ final class Lab4CrashTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        // group 1 executes the command, but the reply is lost; then the bucket moves, and the client sends the command
-        // to group 2
+        // Group 1 executes the command, but the reply is lost.
+        // Then the bucket moves, and the client sends the command to group 2.
         cluster.dropRepliesFrom(1, client);
         String key = cluster.keyOf(5);
         String value = cluster.uniqueValue(key);
@@ -140,7 +140,7 @@ final class Lab4CrashTests {
         StoreClient other = cluster.client();
         cluster.append(other, key);
         cluster.expectAllWrites(
-                other, "each write must take effect once, even if it is retried after its bucket" + " has moved");
+                other, "each write must take effect once, even if it is retried after its bucket has moved");
         checkRejectedCommandCanBeRetried(cluster, 6);
         checkOlderSessionsDoNotReplaceNewerOnes(cluster, 7, 8);
         cluster.expectAllWrites(other, "duplicate commands must not change anything");
@@ -148,7 +148,8 @@ final class Lab4CrashTests {
     }
 
     /**
-     * A command that a group has rejected is retried, with the same sequence number, when the group owns the bucket.
+     * Group 2 rejects a command because it does not own the bucket. Once it owns the bucket, it must execute a retry
+     * with the same sequence number.
      */
     private static void checkRejectedCommandCanBeRetried(ShardCluster cluster, int bucket) {
         GraderClient<ShardRequest> graderClient = cluster.graderClient(901);

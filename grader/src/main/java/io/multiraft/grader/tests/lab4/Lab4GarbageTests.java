@@ -27,7 +27,7 @@ final class Lab4GarbageTests {
     @Graded(step = "4D", points = 3, title = "the storage does not grow, however often buckets move", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
         int keys = 30;
-        int bytes = 1_000;
+        int valueBytes = 1_000;
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
         StoreClient client = cluster.client();
@@ -35,7 +35,7 @@ final class Lab4GarbageTests {
             cluster.write(
                     client,
                     cluster.keysOf(number % 10).skip(number / 10).findFirst().orElseThrow(),
-                    bytes);
+                    valueBytes);
         }
         cluster.join(2, 3);
         cluster.awaitSettled();
@@ -52,15 +52,14 @@ final class Lab4GarbageTests {
         }
         cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
         // three servers store each key once; the factor 4/3 allows for metadata and configurations
-        long limit = 3L * keys * (bytes + 100) * 4 / 3;
+        long limit = 3L * keys * (valueBytes + 100) * 4 / 3;
         long stored = cluster.dataBytes();
         cluster.expect(
                 stored <= limit,
                 Property.SIZE_BUDGET,
                 () -> "All servers together may store at most " + limit + " bytes, because each of the " + keys
-                        + " values of " + bytes + " bytes needs to be stored by only three servers, but they store "
-                        + stored
-                        + " bytes");
+                        + " values of " + valueBytes
+                        + " bytes needs to be stored by only three servers, but they store " + stored + " bytes");
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
         checkSessionsAreDeleted(cluster);
     }
@@ -102,7 +101,7 @@ final class Lab4GarbageTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        delayDeletes(cluster, 4_000 * MS, 600_000 * MS); // they do not arrive before the end of the run
+        delayDeletes(cluster, 4_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2);
         cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
         cluster.runMillis(500);
@@ -172,7 +171,7 @@ final class Lab4GarbageTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        delayDeletes(cluster, 3_000 * MS, 600_000 * MS); // they do not arrive before the end of the run
+        delayDeletes(cluster, 3_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2, 3);
         cluster.leave(1);
         cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
@@ -215,7 +214,7 @@ final class Lab4GarbageTests {
             String event =
                     round % 2 == 0 ? ShardTriggerEvents.LAST_CHUNK_RECEIVED : ShardTriggerEvents.DELETE_REQUESTED;
             long delayMicros = delaysMicros[trial.random().nextInt(delaysMicros.length)];
-            // in the first two rounds, the new owner crashes; in the last two, the previous owner
+            // the new owner crashes in the first two rounds, and the previous owner crashes in the last two
             String group = ShardCluster.selector(round == 0 || round == 3 ? 2 : 1);
             cluster.injectFault(
                     3_000 * MS,

@@ -30,7 +30,7 @@ final class Lab4MigrationTests {
     /** One millisecond, in microseconds. */
     private static final long MS = 1_000;
 
-    /** In this time, 30 chunks must arrive. If each one waited for the next poll, they would take 3 s. */
+    /** 30 chunks must arrive within this time. They would take 3 s if a leader requested only one chunk per poll. */
     private static final Duration CHUNKS_TIMEOUT = Duration.ofSeconds(2);
 
     private static final String CONFIG_METHOD =
@@ -76,7 +76,7 @@ final class Lab4MigrationTests {
         cluster.writeToAllBuckets(client);
         List<String> keys = cluster.keysOf(1).limit(30).toList();
         for (String key : keys) {
-            // one value is longer than a chunk may be
+            // one value exceeds the maximum size of a chunk
             cluster.write(client, key, key.equals(keys.get(7)) ? 1_500 : 30);
         }
         long chunksBefore = cluster.chunksReceived();
@@ -306,10 +306,10 @@ final class Lab4MigrationTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        int[] stopped = new int[4];
+        int[] crashedServerByGid = new int[4];
         for (int gid = 1; gid <= 3; gid++) {
-            stopped[gid] = 1 + trial.random().nextInt(3);
-            cluster.group(gid).crash(stopped[gid]);
+            crashedServerByGid[gid] = 1 + trial.random().nextInt(3);
+            cluster.group(gid).crash(crashedServerByGid[gid]);
         }
         cluster.join(2, 3);
         cluster.appendToAllBuckets(client);
@@ -318,9 +318,9 @@ final class Lab4MigrationTests {
         cluster.join(2);
         cluster.awaitSettled("a majority of each group is running");
         for (int gid = 1; gid <= 3; gid++) {
-            cluster.group(gid).restart(stopped[gid]);
+            cluster.group(gid).restart(crashedServerByGid[gid]);
             cluster.group(gid).awaitLeader();
-            cluster.group(gid).crash(cluster.group(gid).nodeAfter(stopped[gid]));
+            cluster.group(gid).crash(cluster.group(gid).nodeAfter(crashedServerByGid[gid]));
         }
         cluster.leave(1);
         cluster.awaitSettled("a majority of each group is running");
@@ -338,8 +338,8 @@ final class Lab4MigrationTests {
         cluster.gids().forEach(cluster::disconnectFromConfigServers);
         long firstOwner = cluster.ownerOf(0);
         for (int number = 0; number < 140 || cluster.ownerOf(0) == firstOwner; number++) {
-            int bucket =
-                    number < 140 ? trial.random().nextInt(10) : 0; // at least bucket 0 has another owner at the end
+            // a last Move of bucket 0, if needed, ensures that at least one bucket ends up with a different owner
+            int bucket = number < 140 ? trial.random().nextInt(10) : 0;
             cluster.move(bucket, cluster.gids().get(cluster.ownerOf(bucket) == 700 ? 1 : 0));
         }
         cluster.gids().forEach(cluster::reconnectToConfigServers);

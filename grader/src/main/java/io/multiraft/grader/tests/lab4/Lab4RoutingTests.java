@@ -41,7 +41,7 @@ final class Lab4RoutingTests {
     private static final String CONFIG_METHOD =
             ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
-    /** In 2 s, a client with a backoff of 30 ms makes 67 attempts. In each, it may try all three servers of a group. */
+    /** In 2 s, a client with a backoff of 30 ms makes 67 attempts; each may go to all three servers of a group. */
     private static final int MAX_RETRIES_IN_2_S = 200;
 
     private static List<Long> chooseGids(ShardTrial trial) {
@@ -68,11 +68,11 @@ final class Lab4RoutingTests {
             client.expectValue(key, value, Property.LINEARIZABILITY, "it was just written");
             Optional<Long> group = cluster.groupThatWrote(key, value);
             long owner = cluster.ownerOf(bucket);
-            int id = bucket;
+            int bucketNumber = bucket;
             cluster.expect(
                     group.equals(Optional.of(owner)),
                     Property.SINGLE_OWNER,
-                    () -> "A command on bucket " + id + " must be executed by the store of group " + owner
+                    () -> "A command on bucket " + bucketNumber + " must be executed by the store of group " + owner
                             + ", which owns the bucket in version 1, but it was executed by "
                             + group.map(gid -> "group " + gid).orElse("no group's store"));
         }
@@ -90,12 +90,12 @@ final class Lab4RoutingTests {
     void aServerRejectsCommandsOnBucketsThatItsGroupDoesNotOwn(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         GraderClient<ShardRequest> graderClient = cluster.graderClient(77);
-        String early = cluster.keyOf(4);
+        String keyBeforeJoin = cluster.keyOf(4);
         expectWrongGroup(
                 cluster,
                 graderClient,
                 cluster.awaitLeader(1),
-                graderClient.request(1, command(Operation.PUT, early, "early;")));
+                graderClient.request(1, command(Operation.PUT, keyBeforeJoin, "early;")));
         cluster.join(1, 2);
         cluster.awaitSettled();
         long sequence = 1;
@@ -164,7 +164,7 @@ final class Lab4RoutingTests {
         cluster.join(1);
         StoreClient client = cluster.retryingClient();
         for (Map.Entry<String, String> pair :
-                keysWithEqualDigits(trial.random(), nBuckets, 12).entrySet()) {
+                collidingKeyPairs(trial.random(), nBuckets, 12).entrySet()) {
             cluster.write(client, pair.getKey(), 0);
             cluster.write(client, pair.getValue(), 0);
             client.expectValue("/" + pair.getKey(), null, Property.LINEARIZABILITY, "no client has written this key");
@@ -176,16 +176,17 @@ final class Lab4RoutingTests {
     }
 
     /**
-     * Pairs of keys in different buckets for which the decimal id of the bucket, followed by the key, is the same text.
+     * Pairs of keys in different buckets that collide if a server stores each key with its decimal bucket number as a
+     * prefix, and no separator: for example, key "k" in bucket 123 and key "3k" in bucket 12.
      */
-    private static Map<String, String> keysWithEqualDigits(SimRandom random, int nBuckets, int count) {
+    private static Map<String, String> collidingKeyPairs(SimRandom random, int nBuckets, int count) {
         Map<String, String> pairs = new TreeMap<>();
         while (pairs.size() < count) {
             String key = Integer.toString(random.nextInt(1_000_000), 36);
-            String id = Integer.toString(bucketOf(key, nBuckets));
-            for (int digits = 1; digits < id.length(); digits++) {
-                String longer = id.substring(digits) + key;
-                if (bucketOf(longer, nBuckets) == Integer.parseInt(id.substring(0, digits))) {
+            String prefix = Integer.toString(bucketOf(key, nBuckets));
+            for (int digits = 1; digits < prefix.length(); digits++) {
+                String longer = prefix.substring(digits) + key;
+                if (bucketOf(longer, nBuckets) == Integer.parseInt(prefix.substring(0, digits))) {
                     pairs.put(key, longer);
                 }
             }
@@ -289,14 +290,14 @@ final class Lab4RoutingTests {
         client.submit(command(Operation.PUT, cluster.keyOf(bucket), "retry" + bucket + ";"));
         cluster.runMillis(2_000);
         long sent = cluster.countRequests(requestsOf(client, COMMAND_METHOD)) - requestsBefore;
-        long asked = cluster.countRequests(requestsOf(client, CONFIG_METHOD)) - queriesBefore;
+        long queries = cluster.countRequests(requestsOf(client, CONFIG_METHOD)) - queriesBefore;
         cluster.expect(
-                sent >= 2 && sent <= MAX_RETRIES_IN_2_S && asked <= 90,
+                sent >= 2 && sent <= MAX_RETRIES_IN_2_S && queries <= 90,
                 Property.RPC_BUDGET,
                 () -> "In 2 s, a client with a backoff of 30 ms must send between 2 and " + MAX_RETRIES_IN_2_S
                         + " requests to the group of bucket " + bucket + ", " + groupDescription
                         + ", and at most 90 queries to the config servers, but it sent "
-                        + Quantity.of(sent, "request") + " and " + Quantity.of(asked, "query"));
+                        + Quantity.of(sent, "request") + " and " + Quantity.of(queries, "query"));
     }
 
     private static Predicate<Message> requestsOf(StoreClient client, String method) {
@@ -333,10 +334,12 @@ final class Lab4RoutingTests {
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(other, "a retry must not take effect again");
         checkSequenceNumbers(cluster, client);
-        Set<Long> ids = new HashSet<>(clientIds(cluster, client));
-        ids.retainAll(clientIds(cluster, other));
+        Set<Long> sharedIds = new HashSet<>(clientIds(cluster, client));
+        sharedIds.retainAll(clientIds(cluster, other));
         cluster.expect(
-                ids.isEmpty(), Property.EXACTLY_ONCE, () -> "Two clients must use different ids, but both used " + ids);
+                sharedIds.isEmpty(),
+                Property.EXACTLY_ONCE,
+                () -> "Two clients must use different ids, but both used " + sharedIds);
     }
 
     private static List<Long> clientIds(ShardCluster cluster, StoreClient client) {

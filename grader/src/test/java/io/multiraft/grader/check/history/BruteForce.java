@@ -16,7 +16,7 @@ import java.util.Set;
 final class BruteForce<S, I, O> {
     private final Model<S, I, O> model;
     private final List<Operation<I, O>> history;
-    /** If present, the search collects the states in which this operation can be executed, whatever its output is. */
+    /** If present, the search collects the states in which this operation can be executed, ignoring its output. */
     private final Optional<Operation<I, O>> offendingOperation;
 
     private final Set<S> possibleStates = new HashSet<>();
@@ -32,7 +32,7 @@ final class BruteForce<S, I, O> {
         return new BruteForce<>(model, history, Optional.empty()).search(new HashSet<>(), Map.of(), Optional.empty());
     }
 
-    /** The operation with whose return the history stops being linearizable. */
+    /** The first operation whose return makes the history non-linearizable. */
     static <S, I, O> Operation<I, O> findOffendingOperation(Model<S, I, O> model, List<Operation<I, O>> history) {
         return history.stream()
                 .filter(each -> !each.isPending())

@@ -67,9 +67,7 @@ class BruteForceComparisonTest {
                 .ofMaxSize(17);
     }
 
-    /**
-     * A store in which each operation takes effect at its return event. It records the history that clients observe.
-     */
+    /** A store in which each operation takes effect at its return event. Records the history that clients observe. */
     private static final class Store {
         private static final int[] NO_PENDING_OPERATIONS = {-1, -1, -1, -1};
 
@@ -77,7 +75,7 @@ class BruteForceComparisonTest {
         private final History<Input, Output> history = new History<>();
         private final int[] pendingIndexByClient = NO_PENDING_OPERATIONS.clone();
         /** The id of each client in the history. A client gets a new id after an operation that never returns. */
-        private final int[] clientNumbers = {0, 1, 2, 3};
+        private final int[] clientIds = {0, 1, 2, 3};
 
         private final List<Optional<Rope>> valueByKey = new ArrayList<>(List.of(Optional.empty(), Optional.empty()));
 
@@ -90,7 +88,7 @@ class BruteForceComparisonTest {
                 if (pendingIndexByClient[event.client()] < 0) {
                     boolean hasValue = event.kind() == Kind.PUT || event.kind() == Kind.APPEND;
                     Input input = new Input(event.kind(), "k" + event.key(), hasValue ? event.value() : "");
-                    pendingIndexByClient[event.client()] = history.recordCall(clientNumbers[event.client()], input, 0);
+                    pendingIndexByClient[event.client()] = history.recordCall(clientIds[event.client()], input, 0);
                 } else {
                     finishOperation(event);
                     pendingIndexByClient[event.client()] = -1;
@@ -113,7 +111,7 @@ class BruteForceComparisonTest {
                     history.recordReturn(operation, Optional.of(arbitraryOutput(input.kind(), event.value())), 1);
                 case UNKNOWN_OUTPUT -> history.recordReturn(operation, Optional.empty(), 1);
                 case REFUSED -> history.recordReturn(operation, Optional.of(new KvModel.Refused("too large")), 1);
-                case NO_RETURN_WITH_EFFECT, NO_RETURN_WITHOUT_EFFECT -> clientNumbers[event.client()] += 4;
+                case NO_RETURN_WITH_EFFECT, NO_RETURN_WITHOUT_EFFECT -> clientIds[event.client()] += 4;
             }
         }
 

@@ -16,7 +16,7 @@ import java.util.Random;
  * @param operations number of operations that return
  * @param clients number of concurrent clients
  * @param keys number of keys
- * @param pending maximum number of operations that never return; they take effect at once, much later, or never
+ * @param pending maximum number of operations that never return; each takes effect at once, much later, or never
  * @param gets percentage of gets; likewise {@code puts} and {@code deletes}; all other operations are appends
  * @param losesAppend whether the store loses an acknowledged append near the end, so that the history is not
  *     linearizable if a later read shows it
@@ -83,12 +83,12 @@ record HistoryGenerator(
     private Input input(Random random, int number) {
         String key = "k" + random.nextInt(keys);
         String value = String.format("<%014d>", number);
-        int kind = random.nextInt(100);
-        return kind < gets
+        int roll = random.nextInt(100);
+        return roll < gets
                 ? Input.get(key)
-                : kind < gets + puts
+                : roll < gets + puts
                         ? Input.put(key, value)
-                        : kind < gets + puts + deletes ? Input.delete(key) : Input.append(key, value);
+                        : roll < gets + puts + deletes ? Input.delete(key) : Input.append(key, value);
     }
 
     private static Output execute(Input input, Map<String, Optional<Rope>> store, KvModel model) {

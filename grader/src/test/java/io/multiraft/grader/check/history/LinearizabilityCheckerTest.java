@@ -123,16 +123,16 @@ class LinearizabilityCheckerTest {
     @Example
     void theExplanationShowsWhereALongValueDiffers() {
         History<Input, Output> history = new History<>();
-        String begin = "0123456789".repeat(20);
-        history.recordReturn(history.recordCall(1, put("x", begin), 0), DONE, 1);
+        String prefix = "0123456789".repeat(20);
+        history.recordReturn(history.recordCall(1, put("x", prefix), 0), DONE, 1);
         history.recordReturn(history.recordCall(1, append("x", "<lost>"), 2), DONE, 3);
         history.recordReturn(history.recordCall(1, append("x", "<kept>"), 4), DONE, 5);
-        history.recordReturn(history.recordCall(2, get("x"), 6), found(begin + "<kept>"), 7);
+        history.recordReturn(history.recordCall(2, get("x"), 6), found(prefix + "<kept>"), 7);
         assertThat(((Verdict.NotLinearizable<Input, Output>) check(history)).explanation())
                 .contains("after 201 correct characters the result has \"kept>\" instead of \"lost><kept>\"");
     }
 
-    /** The histories are similar to those of the graded tests. A step takes a fraction of a microsecond. */
+    /** The histories are similar to those of the graded tests. A search step takes a fraction of a microsecond. */
     @Example
     void longHistoriesNeedFewSteps() {
         for (boolean losesAppend : new boolean[] {false, true}) {

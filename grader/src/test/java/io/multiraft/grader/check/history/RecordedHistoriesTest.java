@@ -45,7 +45,7 @@ class RecordedHistoriesTest {
     }
 
     @Test
-    void projectHistoriesHaveTheExpectedVerdicts() throws IOException, URISyntaxException {
+    void bundledHistoriesHaveTheExpectedVerdicts() throws IOException, URISyntaxException {
         assertExpectedVerdicts(
                 Path.of(getClass().getResource("/histories/own/verdicts.tsv").toURI())
                         .getParent(),
@@ -78,9 +78,16 @@ class RecordedHistoriesTest {
         assertThatThrownBy(historiesWithTable(HEADER, " a.txt\tkv")::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:2: a row must have five columns");
         assertThatThrownBy(historiesWithTable(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
-                .hasMessageContaining("verdicts.tsv:2: a row must have five columns");
+                .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
         Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0xff, '\n'});
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts).hasMessageContaining("not UTF-8 text");
+    }
+
+    @Test
+    void aMissingHistoryFileIsReported() throws IOException {
+        RecordedHistories recorded = historiesWithTable(HEADER, "a.txt\tkv\tOk\t1\t1");
+        assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
+                .hasMessageContaining("a.txt, but verdicts.tsv lists it");
     }
 
     @ParameterizedTest
@@ -101,8 +108,6 @@ class RecordedHistoriesTest {
             })
     void anInvalidLineIsReported(String model, String lines, String message) throws IOException {
         RecordedHistories recorded = historiesWithTable(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
-        assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
-                .hasMessageContaining("a.txt, but verdicts.tsv lists it");
         Files.writeString(folder.resolve("a.txt"), lines.replace("\\n", "\n"));
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
                 .hasMessageContaining("a.txt:" + (message.startsWith("unknown format") ? " " : "") + message);

@@ -20,7 +20,7 @@ class LastHandoverMessagesTest {
     private static final Address NEW_OWNER = new Address("g1-1");
 
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
-    private final LastHandoverMessages log = new LastHandoverMessages();
+    private final LastHandoverMessages lastMessages = new LastHandoverMessages();
 
     private static BucketState waitingFor(int bucket) {
         return BucketState.newBuilder()
@@ -32,7 +32,7 @@ class LastHandoverMessagesTest {
 
     @Test
     void saysWhetherABucketWasRequestedAndWhatTheReplyWas() {
-        simulation.addObserver(log);
+        simulation.addObserver(lastMessages);
         simulation.addNode(
                 OLD_OWNER,
                 report -> (context, services) -> services.handle(
@@ -48,12 +48,12 @@ class LastHandoverMessagesTest {
                     .build();
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
-        assertThat(log.explainDelay(waitingFor(0)))
+        assertThat(lastMessages.explainDelay(waitingFor(0)))
                 .isEqualTo("g1-1 last asked g2-1 at 0.000 s, but no reply has arrived");
         simulation.runUntil(1_000_000);
-        assertThat(log.explainDelay(waitingFor(0)))
+        assertThat(lastMessages.explainDelay(waitingFor(0)))
                 .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the last reply was NOT_YET");
-        assertThat(log.explainDelay(waitingFor(5)))
+        assertThat(lastMessages.explainDelay(waitingFor(5)))
                 .isEqualTo(
                         "nobody has asked group 2 for the data of this handover, and that group has not sent the data on its own");
     }

@@ -138,7 +138,7 @@ class StudentCodeTest {
     @Test
     void pathsThatLeadOutOfAnArchiveAreRejected() throws IOException {
         zip("eve.zip", StandardCharsets.UTF_8, "../../MyRaft.java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "leads out of it");
+        assertRejected(Reason.UNREADABLE, "points outside the archive");
     }
 
     @Test
@@ -169,7 +169,7 @@ class StudentCodeTest {
     }
 
     @Test
-    void namesOfFilesThatCannotExistAreRejected() throws IOException {
+    void invalidFileNamesAreRejected() throws IOException {
         zip("eve.zip", StandardCharsets.UTF_8, "My\0Raft.java", SOURCE);
         assertRejected(Reason.UNREADABLE, "is not valid");
         zip("eve.zip", StandardCharsets.UTF_8, "MyRaft".repeat(50) + ".java", SOURCE);
@@ -202,7 +202,7 @@ class StudentCodeTest {
     }
 
     @Test
-    void changedGivenCodeIsNamed() throws Exception {
+    void changesToTheGivenCodeAreReported() throws Exception {
         write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft {  \r\n}");
         assertThat(read().changedGivenCode()).isEmpty();
@@ -307,13 +307,13 @@ class StudentCodeTest {
     }
 
     @Test
-    void theRepositoryOfOneStudentIsNoFolderWithSubmissions() throws IOException {
+    void aSingleRepositoryIsNotAcceptedAsTheSubmissionsFolder() throws IOException {
         write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
         assertThatThrownBy(() -> Submission.in(submissions)).hasMessageContaining("is a single repository");
     }
 
     @Test
-    void submissionsWithTheSameNameKeepTheirEndings() throws IOException {
+    void submissionsWithTheSameNameKeepTheirFileExtensions() throws IOException {
         zip("alice.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
         write(submissions.resolve("Alice/MyRaft.java"), SOURCE);
         write(submissions.resolve("notes.txt"), "not a submission");
@@ -356,7 +356,7 @@ class StudentCodeTest {
     }
 
     @Test
-    void aNamedPipeIsNoArchive() throws Exception {
+    void aNamedPipeIsNotAcceptedAsAnArchive() throws Exception {
         assertThat(new ProcessBuilder("mkfifo", submissions.resolve("eve.zip").toString())
                         .start()
                         .waitFor())
@@ -365,7 +365,7 @@ class StudentCodeTest {
     }
 
     @Test
-    void longNamesOfSubmissionsLeaveRoomForAnEnding() throws IOException {
+    void longNamesOfSubmissionsLeaveRoomForAFileExtension() throws IOException {
         write(submissions.resolve("e".repeat(250) + "1.zip"), "");
         write(submissions.resolve("e".repeat(250) + "2.zip"), "");
         assertThat(Submission.in(submissions))
@@ -395,8 +395,8 @@ class StudentCodeTest {
         String name = index.substring(index.indexOf("pack-"), index.indexOf(".idx"));
         String outside = "../../../../../bob/";
         String shortName = name.substring(outside.length());
-        for (String ending : List.of(".idx", ".pack")) {
-            Files.move(packs.resolve(name + ending), packs.resolve(shortName + ending));
+        for (String extension : List.of(".idx", ".pack")) {
+            Files.move(packs.resolve(name + extension), packs.resolve(shortName + extension));
         }
         Files.writeString(
                 Files.createDirectory(repository.resolve("objects/pack")).resolve("multi-pack-index"),

@@ -99,7 +99,7 @@ class GradeTableTest {
     }
 
     @Test
-    void noFormulaFollowsASemicolon() {
+    void aFormulaAfterASemicolonIsEscaped() {
         assertThat(Csv.line(List.of("a;=1+1; b"))).isEqualTo("a;'=1+1; b\r\n");
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
  * A peer of the server under test. It follows {@link RaftSpecification}, but acts only when a step of the test says so.
  * Therefore all its messages are possible in a real group, whatever the order of the steps.
  */
-final class ScriptedServer {
+final class ScriptedRaftPeer {
     private final ScriptedPeer endpoint;
     private final boolean givesHints;
 
@@ -29,7 +29,7 @@ final class ScriptedServer {
     private long snapshotRecords;
 
     /** A server that has never received a message; {@code givesHints} says whether its rejections contain a hint. */
-    ScriptedServer(ScriptedPeer endpoint, boolean givesHints) {
+    ScriptedRaftPeer(ScriptedPeer endpoint, boolean givesHints) {
         this.endpoint = endpoint;
         this.givesHints = givesHints;
     }

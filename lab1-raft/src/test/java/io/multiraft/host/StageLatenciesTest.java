@@ -3,17 +3,17 @@ package io.multiraft.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.host.StageTimer.Stage;
+import io.multiraft.host.StageLatencies.Stage;
 import org.junit.jupiter.api.Test;
 
-class StageTimerTest {
-    private final StageTimer timer = new StageTimer();
+class StageLatenciesTest {
+    private final StageLatencies timer = new StageLatencies();
 
     @Test
     void onlyStagesThatBeginAndEndDuringTheMeasurementCount() {
         long tooEarly = timer.start();
         timer.startRoundTrip(1);
-        timer.reset(true);
+        timer.reset(true); // begins the measurement; reset(false) ends it
         timer.stop(Stage.QUEUE, tooEarly);
         timer.stopRoundTrip(1);
         timer.startRoundTrip(2);

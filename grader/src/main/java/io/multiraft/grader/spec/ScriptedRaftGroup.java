@@ -12,10 +12,10 @@ import java.util.Optional;
  * decides which member becomes the leader, which entries are committed, and when each member applies them. Everything
  * that happens could happen with a correct Raft.
  */
-final class ScriptedGroup {
+final class ScriptedRaftGroup {
     private final ServiceSpecification specification;
 
-    /** A member without a service under test, which can be the leader, too. */
+    /** A member that does not run the service under test, but can become the leader. */
     private final Address otherMember;
 
     private final List<GroupEntry> committed = new ArrayList<>();
@@ -23,7 +23,7 @@ final class ScriptedGroup {
     private long term;
     private Optional<Address> leader = Optional.empty();
 
-    ScriptedGroup(ServiceSpecification specification, Address otherMember) {
+    ScriptedRaftGroup(ServiceSpecification specification, Address otherMember) {
         this.specification = specification;
         this.otherMember = otherMember;
     }

@@ -10,12 +10,12 @@ import java.util.Map;
 
 /**
  * Measures where a host spends its time, with a histogram for each stage of the event loop. It is disabled at first,
- * and then does not read the clock. Must be used only on the event loop, except for {@link #start}.
+ * and does not read the clock while disabled. Must be used only on the event loop, except for {@link #start}.
  */
-public final class StageTimer {
+public final class StageLatencies {
     private static final long NOT_MEASURED = Long.MIN_VALUE;
 
-    /** Calls need not get a reply. If more than this number are pending, their round trips are not measured. */
+    /** Some calls never get a reply. To bound memory, all pending calls are forgotten when there are this many. */
     private static final int MAX_PENDING_CALLS = 100_000;
 
     /** The stages, in the order in which a put passes through them on a leader. */
@@ -38,7 +38,7 @@ public final class StageTimer {
     private final Map<Long, Long> startNanosByCall = new HashMap<>();
     private volatile boolean enabled;
 
-    StageTimer() {}
+    StageLatencies() {}
 
     /** Returns the start time of a stage, for {@link #stop}. */
     long start() {
