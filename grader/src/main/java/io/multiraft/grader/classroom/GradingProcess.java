@@ -119,8 +119,9 @@ final class GradingProcess {
         });
         Runtime.getRuntime().addShutdownHook(endWithThisProcess);
         try {
-            CompletableFuture<String> messages =
-                    CompletableFuture.supplyAsync(() -> firstBytes(process.getErrorStream()));
+            // in a thread of its own, because the common pool has fewer threads than there are processes
+            CompletableFuture<String> messages = CompletableFuture.supplyAsync(
+                    () -> firstBytes(process.getErrorStream()), task -> new Thread(task, "messages").start());
             boolean ended = process.waitFor(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
             end(process);
             int exitCode = process.waitFor();
@@ -150,10 +151,10 @@ final class GradingProcess {
         }
     }
 
-    /** Ends the process and those that it has started. */
+    /** Ends the process and those that it has started. What it has printed can still be read. */
     private static void end(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the streams
     }
 
     private static String firstBytes(InputStream stream) {
