@@ -6,14 +6,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,12 @@ import java.util.stream.Stream;
 final class DataDirectory implements AutoCloseable {
     private static final String FORMAT_NAME = "multi-raft data directory";
     private static final int VERSION = 5;
+
+    /**
+     * The open lock files of this process, by the real path of their directory. Such a file must not be opened again:
+     * closing any of its descriptors would release the lock of the operating system.
+     */
+    private static final Map<Path, FileChannel> LOCK_FILES = new HashMap<>();
 
     private final Path path;
     private final FileChannel lockFile;
@@ -138,7 +145,12 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path path) throws IOException, DataDirectoryException {
+    private static synchronized FileChannel lock(Path path) throws IOException, DataDirectoryException {
+        Path realPath = path.toRealPath();
+        LOCK_FILES.values().removeIf(file -> !file.isOpen());
+        if (LOCK_FILES.containsKey(realPath)) {
+            throw inUse(path, Long.toString(ProcessHandle.current().pid()));
+        }
         FileChannel channel = FileChannel.open(
                 path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
@@ -147,10 +159,9 @@ final class DataDirectory implements AutoCloseable {
                 channel.truncate(0);
                 channel.write(
                         StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+                LOCK_FILES.put(realPath, channel);
                 return channel;
             }
-        } catch (OverlappingFileLockException e) {
-            // Another node of this process holds the lock; treat it like any other process.
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -158,7 +169,11 @@ final class DataDirectory implements AutoCloseable {
         String owner = Files.readString(path.resolve("LOCK"), StandardCharsets.US_ASCII)
                 .strip();
         channel.close();
-        throw new DataDirectoryException(path, "is in use by process " + (owner.isEmpty() ? "?" : owner));
+        throw inUse(path, owner.isEmpty() ? "?" : owner);
+    }
+
+    private static DataDirectoryException inUse(Path path, String processId) {
+        return new DataDirectoryException(path, "is in use by process " + processId);
     }
 
     /** Checks the {@code FORMAT} file, or creates it. */

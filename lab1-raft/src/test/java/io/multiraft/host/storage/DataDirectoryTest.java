@@ -22,6 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -54,6 +56,19 @@ class DataDirectoryTest {
             assertRefused("is in use by process " + ProcessHandle.current().pid());
         }
         open().close();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRefusedAttemptInTheSameProcessDoesNotReleaseTheLock() throws Exception {
+        long pid = ProcessHandle.current().pid();
+        LevelDbStorage storage = open();
+        try (storage) {
+            assertRefused("is in use by process " + pid);
+            Object inode = Files.getAttribute(folder.resolve("LOCK"), "unix:ino");
+            assertThat(Files.readAllLines(Path.of("/proc/locks")))
+                    .anyMatch(lock -> lock.matches(".* WRITE +" + pid + " \\S+:" + inode + " .*"));
+        }
     }
 
     @Test
