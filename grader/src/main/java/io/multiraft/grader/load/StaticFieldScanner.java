@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -72,8 +73,8 @@ final class StaticFieldScanner {
     static List<String> scan(TypeHierarchy types, List<ClassNode> classes) {
         StaticFieldScanner scanner = new StaticFieldScanner(types, classes);
         classes.forEach(scanner::scanFields);
-        scanner.scanContainers();
-        scanner.ownersOfFunctions.forEach(scanner::scanFunctions);
+        scanner.scanAllFunctions();
+        scanner.scanContainers(); // last, because functions can lead to more containers
         return scanner.findings;
     }
 
@@ -174,6 +175,13 @@ final class StaticFieldScanner {
         return (field.access & Opcodes.ACC_FINAL) != 0;
     }
 
+    /** Scanning the functions of one class can add other classes to {@link #ownersOfFunctions}. */
+    private void scanAllFunctions() {
+        for (int i = 0; i < ownersOfFunctions.size(); i++) {
+            scanFunctions(Iterables.get(ownersOfFunctions, i));
+        }
+    }
+
     private void scanContainers() {
         FieldUses uses = new FieldUses(containers.keySet(), classes);
         containers.forEach((container, field) -> uses.placeOfChange(container)
@@ -215,7 +223,7 @@ final class StaticFieldScanner {
                 || !(GenericType.of(name).isPrimitive()
                         || IMMUTABLE_TYPES.matcher(name).matches()
                         || FUNCTIONS.matcher(name).matches()
-                        || isConstant(name, classes.get(0), ""));
+                        || isConstant(name, classes.get(0), "whose function has captured this object"));
     }
 
     /**
