@@ -13,6 +13,7 @@ import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Describes stored records. Every implementation has its own format, so the format is guessed from the bytes: text,
@@ -35,29 +36,27 @@ final class StoredText {
 
     /** The first records on a disk, by keyspace. */
     static List<String> of(MemoryStorage.Image image) {
-        List<String> lines = new ArrayList<>();
-        for (Map.Entry<String, Map<ByteString, ByteString>> keyspace :
-                image.toMap().entrySet()) {
-            for (Map.Entry<ByteString, ByteString> each : keyspace.getValue().entrySet()) {
-                lines.add(keyspace.getKey() + ": " + key(each.getKey()) + " = " + value(each.getValue()));
-                if (lines.size() > MAX_LINES) {
-                    return limited(lines);
-                }
-            }
-        }
-        return lines;
+        return limited(image.toMap().entrySet().stream()
+                .flatMap(keyspace -> records(keyspace.getValue()).map(record -> keyspace.getKey() + ": " + record))
+                .limit(MAX_LINES + 1)
+                .toList());
+    }
+
+    private static Stream<String> records(Map<ByteString, ByteString> keyspace) {
+        return keyspace.entrySet().stream().map(each -> key(each.getKey()) + " = " + value(each.getValue()));
     }
 
     /** The first records on a disk, except those of the log and of the state machine. */
     static String summary(MemoryStorage.Image image) {
-        List<String> records = of(image).stream()
-                .filter(line -> !line.startsWith(StateMachine.KEYSPACE + ": "))
-                .map(line -> line.substring(line.indexOf(": ") + 2))
-                .filter(line -> !line.contains(" = term=")) // entries of the log
+        List<String> records = image.toMap().entrySet().stream()
+                .filter(keyspace -> !keyspace.getKey().equals(StateMachine.KEYSPACE))
+                .flatMap(keyspace -> records(keyspace.getValue()))
+                .filter(record -> !record.contains(" = term=")) // entries of the log
+                .limit(MAX_RECORDS_IN_SUMMARY)
                 .toList();
         return records.isEmpty()
                 ? "no records except those of its log and its state machine"
-                : String.join(", ", records.subList(0, Math.min(MAX_RECORDS_IN_SUMMARY, records.size())));
+                : String.join(", ", records);
     }
 
     private static List<String> limited(List<String> lines) {
