@@ -158,7 +158,7 @@ public final class PatchRebase implements AutoCloseable {
         Files.writeString(merge.resolve("base"), base);
         Files.writeString(merge.resolve("patched"), patched);
         String merged = git(merge, "merge-file", "-p", "-q", "--diff3", "now", "base", "patched");
-        if (merged.contains("\n<<<<<<< now\n")) {
+        if (merged.lines().anyMatch("<<<<<<< now"::equals)) {
             problems.add(file + ": the patch and the new version change the same lines:\n" + conflicts(merged));
         }
         return merged;

@@ -24,13 +24,14 @@ final class WorkersWithSpare implements AutoCloseable {
 
     /** Starts a spare process if there is none. {@code warmUp} runs a test there to load the classes. */
     void prepareSpare(Consumer<WorkerPool> warmUp) {
+        WorkerPool pool = new WorkerPool(threads);
         synchronized (this) {
             if (spare != null) {
                 return;
             }
-            spare = new WorkerPool(threads);
+            spare = pool;
         }
-        warmUp.accept(spare);
+        warmUp.accept(pool);
     }
 
     /** Ends the current process, even if it is busy. The spare process, or else a new one, takes its place. */

@@ -70,7 +70,7 @@ class UnsoundRaftTest {
         assertThat(report.at("/labs/0/steps/0/status").asText()).isEqualTo("passed");
         assertThat(report.at("/labs/0/steps/1/step").asText()).isEqualTo("2D");
         assertThat(report.at("/labs/0/steps/1/status").asText()).isEqualTo("did-not-test");
-        assertThat(report.at("/labs/0/steps/1/earned").asLong()).isZero();
+        assertThat(report.at("/labs/0/steps/1/score").asLong(-1)).isZero();
     }
 
     @Test
