@@ -59,7 +59,7 @@ final class GradeCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Total number of random fault schedules, divided among the tests that use them. Default: each"
                     + " test has its own number.")
-    private Long schedules;
+    private Integer schedules;
 
     @Option(
             names = "--jobs",

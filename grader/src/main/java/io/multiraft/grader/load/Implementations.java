@@ -10,9 +10,7 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -44,21 +42,17 @@ public final class Implementations {
     private final Source source;
     private final Map<Class<?>, Object> factories = new HashMap<>();
     private final Set<Layer> layers;
-    private final List<CompiledPackage> packages;
-    private List<String> nondeterministicUses;
 
     /** Loads the layers from compiled classes. */
     public Implementations(CompiledLayers classes) {
         this.source = loadingFrom(layer -> classes.layers().get(layer));
         this.layers = classes.layers().keySet();
-        this.packages = classes.layers().values().stream().distinct().toList();
     }
 
     /** Takes the factories from {@code source}. */
     public Implementations(Source source) {
         this.source = source;
         this.layers = Set.of(Layer.values());
-        this.packages = List.of();
     }
 
     private static Source loadingFrom(Function<Layer, CompiledPackage> packageOf) {
@@ -105,16 +99,6 @@ public final class Implementations {
                         ImplementationException.Kind.NOT_FOUND,
                         "neither " + here + " nor a folder above it is a repository of the labs"
                                 + ": set the VM option -Dlab.home=FOLDER to the root folder of the repository"));
-    }
-
-    /** What makes the code nondeterministic, as the {@link BytecodeScanner} reports it. */
-    public synchronized List<String> nondeterministicUses() {
-        if (nondeterministicUses == null) {
-            nondeterministicUses = new ArrayList<>();
-            packages.forEach(each ->
-                    nondeterministicUses.addAll(BytecodeScanner.scan(each).nondeterministic()));
-        }
-        return nondeterministicUses;
     }
 
     /** The Raft under test. */

@@ -89,15 +89,7 @@ public final class PatchRunner implements AutoCloseable {
         List<TestCase> tests = catalogue.all().stream()
                 .filter(test -> test.lab().equals(entry.lab()))
                 .toList();
-        long defaultRuns = tests.stream()
-                .filter(TestCase::hasRandomRuns)
-                .mapToLong(TestCase::runs)
-                .sum();
-        return tests.stream()
-                .map(test -> test.hasRandomRuns() && runsPerPatch > 0
-                        ? test.withRuns(Math.max(1, runsPerPatch * test.runs() / defaultRuns))
-                        : test)
-                .toList();
+        return TestCase.withRandomRuns(tests, runsPerPatch);
     }
 
     /** Compiles the reference with the patch applied. */

@@ -139,13 +139,15 @@ public final class Grading {
      * @throws io.multiraft.grader.load.ImplementationException if the implementation is missing or does not compile
      */
     public GradeReport grade(List<TestCase> tests, long randomRuns, boolean brief) {
-        Map<TestCase, Tally> tallies = new LinkedHashMap<>();
-        Deque<Slice> slices = createSlices(tests, randomRuns, tallies);
-        List<String> options = runsPlanned < SHORT_GRADING_RUNS ? WorkerPool.FAST_START_OPTIONS : List.of();
+        List<TestCase> scaled = TestCase.withRandomRuns(tests, randomRuns);
+        List<String> options = scaled.stream().mapToLong(TestCase::runs).sum() < SHORT_GRADING_RUNS
+                ? WorkerPool.FAST_START_OPTIONS
+                : List.of();
         try (Workers workers = isolation
                 .<Workers>map(each -> new IsolatedWorkers(each, options))
                 .orElseGet(() -> new WorkerPool(jobs, options))) {
-            return grade(tallies, slices, brief, workers);
+            scaled.stream().findFirst().ifPresent(first -> workers.warmUp(first.method()));
+            return grade(scaled, brief, workers);
         }
     }
 
@@ -158,15 +160,7 @@ public final class Grading {
      */
     public GradeReport grade(List<TestCase> tests, boolean brief, Workers workers) {
         Map<TestCase, Tally> tallies = new LinkedHashMap<>();
-        return grade(tallies, createSlices(tests, 0, tallies), brief, workers);
-    }
-
-    /** Ends the grading as soon as possible. Any thread may call this. */
-    public void cancel() {
-        cancelled = true;
-    }
-
-    private GradeReport grade(Map<TestCase, Tally> tallies, Deque<Slice> slices, boolean brief, Workers workers) {
+        Deque<Slice> slices = createSlices(tests, tallies);
         try (CrossProcessCheck crossCheck = new CrossProcessCheck()) {
             runAll(slices, workers, crossCheck);
             if (cancelled) {
@@ -189,6 +183,11 @@ public final class Grading {
                 .build(tallies.values());
     }
 
+    /** Ends the grading as soon as possible. Any thread may call this. */
+    public void cancel() {
+        cancelled = true;
+    }
+
     private List<OpenMethod> openMethods(PlannedTest planned) {
         TestCase test = planned.test();
         return planned.reasonNotRun().isPresent()
@@ -197,12 +196,8 @@ public final class Grading {
     }
 
     /** Returns all slices in the order of the tests, and adds a tally for each test to {@code tallies}. */
-    private Deque<Slice> createSlices(List<TestCase> tests, long randomRuns, Map<TestCase, Tally> tallies) {
+    private Deque<Slice> createSlices(List<TestCase> tests, Map<TestCase, Tally> tallies) {
         Deque<Slice> slices = new ArrayDeque<>();
-        long defaultRuns = tests.stream()
-                .filter(TestCase::hasRandomRuns)
-                .mapToLong(TestCase::runs)
-                .sum();
         for (TestCase test : tests) {
             Tally tally = new Tally(planner.plan(test));
             tallies.put(test, tally);
@@ -211,9 +206,7 @@ public final class Grading {
                 tally.add(0, new RunOutcome.NotRun(reason));
                 continue;
             }
-            long runs = test.hasRandomRuns() && randomRuns > 0
-                    ? Math.max(1, Math.round((double) randomRuns * test.runs() / defaultRuns))
-                    : test.runs();
+            long runs = test.runs();
             // the first slice of a test with random runs is the one that a second process repeats
             long firstSliceEnd = test.hasRandomRuns() ? Math.min(runs, CrossProcessCheck.REPEATED_RUNS) : 0;
             if (firstSliceEnd > 0) {

@@ -68,21 +68,15 @@ final class IsolatedWorkers implements Workers {
         process.flush();
         ReplayedSubmission submission = new ReplayedSubmission(record::nextBlock);
         RunOutcome judged = judge(submission, request);
-        RunOutcome outcome = record.complete(judged, submission.problem());
+        RunOutcome outcome =
+                scanResults.checkDeterminism(request.classes(), record.complete(judged, submission.problem()));
         process.requestCompleted();
         if (record.isComplete()) {
             returnProcess(kind, process);
         } else {
             process.close();
         }
-        if (!outcome.hasPassed()) {
-            return outcome;
-        }
-        Optional<String> nondeterminism = scanResults.nondeterminism(request.classes());
-        if (nondeterminism.isPresent()) {
-            return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, nondeterminism.get());
-        }
-        if (request instanceof RunRequest.Runs) {
+        if (outcome.hasPassed() && request instanceof RunRequest.Runs) {
             verifier.add(request, submission.incarnations());
         }
         return outcome;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.BytecodeScanner;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
@@ -28,13 +29,22 @@ final class ScanResults {
         return findings(classes).flatMap(each -> each.reasonNotRun().stream()).findFirst();
     }
 
-    /** Why results of {@code classes} may differ from run to run, so that no test can pass; empty if none was found. */
-    Optional<String> nondeterminism(CompiledLayers classes) {
+    /**
+     * Returns a failure that names the place in the code if the scan has found that {@code classes} are not
+     * deterministic. It replaces a success, and a failure that only says that two runs differ. Other outcomes are
+     * returned unchanged.
+     */
+    RunOutcome checkDeterminism(CompiledLayers classes, RunOutcome outcome) {
         List<String> uses = findings(classes)
                 .flatMap(each -> each.nondeterministic().stream())
                 .toList();
-        String more = uses.size() < 2 ? "" : " (and " + (uses.size() - 1) + " more)";
-        return uses.stream().findFirst().map(first -> first + more);
+        boolean runsDiffer =
+                outcome instanceof RunOutcome.FailedOutsideRun && outcome.property() == Property.DETERMINISM;
+        if (uses.isEmpty() || !(outcome.hasPassed() || runsDiffer)) {
+            return outcome;
+        }
+        String more = uses.size() == 1 ? "" : " (and " + (uses.size() - 1) + " more)";
+        return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, uses.get(0) + more);
     }
 
     /**

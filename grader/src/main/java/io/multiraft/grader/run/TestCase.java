@@ -79,6 +79,22 @@ public record TestCase(
         return new TestMethod(className, name, trialClass);
     }
 
+    /**
+     * Divides {@code total} runs among the tests with random runs, in proportion to their default numbers. Each gets at
+     * least one. Other tests stay as they are, and so do all tests if {@code total} is 0.
+     */
+    public static List<TestCase> withRandomRuns(List<TestCase> tests, long total) {
+        long defaultTotal = tests.stream()
+                .filter(TestCase::hasRandomRuns)
+                .mapToLong(TestCase::runs)
+                .sum();
+        return tests.stream()
+                .map(test -> test.hasRandomRuns() && total > 0
+                        ? test.withRuns(Math.max(1, Math.round((double) total * test.runs() / defaultTotal)))
+                        : test)
+                .toList();
+    }
+
     /** The same test with another number of runs. */
     public TestCase withRuns(long newRuns) {
         return new TestCase(

@@ -163,11 +163,6 @@ public final class Worker {
         if (!checked.hasPassed()) {
             return checked;
         }
-        List<String> findings = implementationsFor(request).nondeterministicUses();
-        if (!findings.isEmpty()) {
-            String more = findings.size() == 1 ? "" : " (and " + (findings.size() - 1) + " more)";
-            return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, findings.get(0) + more);
-        }
         boolean isReproducible = !(request instanceof RunRequest.Runs runs)
                 || runs.seeds().size() < MIN_RUNS_FOR_REPRODUCIBILITY_CHECK
                 || givesSameTraceTwice(runner, runs.firstOnly());

@@ -2,7 +2,9 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.load.CompiledLayers;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -47,9 +49,20 @@ public final class WorkerPool implements Workers {
         this.threads = threads;
     }
 
+    /**
+     * Starts the process, and lets it attempt {@code test} without any code under test. This fails at once, but loads
+     * JUnit and the simulator.
+     */
+    @Override
+    public void warmUp(TestMethod test) {
+        WorkerProcess process = sharedProcess();
+        RunRequest request = new RunRequest.Runs(test, new CompiledLayers(Map.of()), List.of(1L));
+        new Thread(() -> process.execute(request), "warm-up").start();
+    }
+
     @Override
     public RunOutcome execute(RunRequest request) {
-        RunOutcome outcome = executeInWorker(request);
+        RunOutcome outcome = scanResults.checkDeterminism(request.classes(), executeInWorker(request));
         long completed = outcome.totals().runs();
         if (outcome.hasPassed()
                 && request instanceof RunRequest.Runs runs

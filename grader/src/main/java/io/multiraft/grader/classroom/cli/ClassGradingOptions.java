@@ -41,7 +41,7 @@ final class ClassGradingOptions {
             paramLabel = "N",
             description = "Total number of random fault schedules, divided among the tests that use them. Default:"
                     + " fewer than ./lab grade.")
-    private Long schedules;
+    private Integer schedules;
 
     @Option(
             names = "--isolated",
