@@ -60,7 +60,7 @@ final class StageTable {
     /** Resets the stage timers of the clients and all servers, and returns what they had measured, by table heading. */
     private Map<String, StagesReply> resetTimers(boolean enable) {
         Map<String, StagesReply> replies = new LinkedHashMap<>();
-        replies.put("clients", clients.host().resetStageTimer(enable).join());
+        replies.put("clients", clients.host().resetStageLatencies(enable).join());
         for (StatusQuery.ServerStatus server : servers) {
             try {
                 replies.put(server.server() + " (" + server.role() + ")", resetTimer(server.address(), enable));

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +37,7 @@ public final class BlockingKvClient implements AutoCloseable {
      * Starts {@code client}, and returns a blocking client that uses it.
      *
      * @param timeout time limit for each command; the client must have been created with the same one
+     * @throws CannotRunException if the client's code fails
      */
     public static BlockingKvClient open(KvClient client, Duration timeout) {
         Address name = new Address("client-" + ProcessHandle.current().pid());
@@ -42,6 +45,8 @@ public final class BlockingKvClient implements AutoCloseable {
             return new BlockingKvClient(ClientHost.open(name, List.of(client)), timeout);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (CompletionException e) {
+            throw clientFailure(e);
         }
     }
 
@@ -61,12 +66,15 @@ public final class BlockingKvClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             return new KvResult.GaveUp("interrupted");
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause().getCause() == null
-                    ? e.getCause()
-                    : e.getCause().getCause();
-            throw new CannotRunException(
-                    "the client has failed: " + cause + CodeUnderTest.location(List.of(cause.getStackTrace())), e);
+            throw clientFailure(e);
         }
+    }
+
+    /** {@code failure} comes from a future of the host, which wraps what the client's code has thrown. */
+    private static CannotRunException clientFailure(Exception failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause().getCause(), failure.getCause());
+        return new CannotRunException(
+                "the client has failed: " + cause + CodeUnderTest.location(List.of(cause.getStackTrace())), failure);
     }
 
     @Override

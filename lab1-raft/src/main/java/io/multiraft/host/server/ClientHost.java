@@ -95,7 +95,7 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
     }
 
     /** Calls {@link io.multiraft.host.StageLatencies#reset} on the event loop. */
-    public CompletableFuture<StagesReply> resetStageTimer(boolean enable) {
+    public CompletableFuture<StagesReply> resetStageLatencies(boolean enable) {
         return call(
                 0, (client, onResult) -> onResult.accept(host.stageLatencies().reset(enable)));
     }
