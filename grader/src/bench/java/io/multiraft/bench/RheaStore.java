@@ -41,8 +41,9 @@ public final class RheaStore {
     }
 
     /**
-     * Connects to the servers, and returns a function that takes a key and a value. It sends a put, or a get if the
-     * value is null. The result is empty if the servers have no leader yet.
+     * Connects to the servers. Returns an empty {@code Optional} if they have no leader yet.
+     *
+     * @return a function {@code (key, value)} that sends a put; if {@code value} is null, it sends a get instead
      */
     public static Optional<BiFunction<byte[], byte[], CompletableFuture<?>>> connect(String members, Duration timeout) {
         RheaKVStoreOptions options = options(members);

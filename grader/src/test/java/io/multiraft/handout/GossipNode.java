@@ -35,8 +35,8 @@ final class GossipNode implements Node {
     @Override
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
-        // also called after a restart: all fields are new, and only the storage has survived
-        context.storage().get("gossip", KEY).ifPresent(stored -> highest = Keys.toLong(stored, 0));
+        // start also runs after a restart. Then only the storage has survived, so load the number from it.
+        context.storage().get("numbers", KEY).ifPresent(stored -> highest = Keys.toLong(stored, 0));
         if (highest == 0) {
             learn(1 + context.random().nextInt(1_000_000));
         }
@@ -68,12 +68,12 @@ final class GossipNode implements Node {
     private void learn(long number) {
         if (number > highest) {
             highest = number;
-            context.storage().write(Durability.DURABLE, WriteBatch.put("gossip", KEY, Keys.ofLong(highest)));
+            context.storage().write(Durability.DURABLE, WriteBatch.put("numbers", KEY, Keys.ofLong(highest)));
         }
     }
-    // end
 
     long highest() {
         return highest;
     }
 }
+// end

@@ -24,7 +24,7 @@ final class SnapshotReceiver {
      *
      * @return whether the snapshot is complete
      */
-    boolean accept(InstallSnapshotRequest request) {
+    boolean addChunkAndCheckComplete(InstallSnapshotRequest request) {
         throw new TodoException("1D", "save the chunk if it is the next one");
     }
 

@@ -57,7 +57,7 @@ final class StageTable {
         });
     }
 
-    /** Resets the stage timers of the clients and all servers, and returns what they had measured, by table heading. */
+    /** Resets the stage latencies of the clients and all servers, and returns what they had measured, by table heading. */
     private Map<String, StagesReply> resetTimers(boolean enable) {
         Map<String, StagesReply> replies = new LinkedHashMap<>();
         replies.put("clients", clients.host().resetStageLatencies(enable).join());

@@ -19,7 +19,7 @@ import java.util.Map;
 /** A run of the replicated key-value store. */
 public final class KvRun extends StoreRun {
 
-    /** Workload parameter: 1 if each {@link GraderClient} retries its commands. */
+    /** Name of the workload parameter that says whether each {@link GraderClient} retries its commands. */
     public static final String RETRY_COMMANDS = "retryCommands";
 
     private final Implementations implementations;
@@ -81,7 +81,7 @@ public final class KvRun extends StoreRun {
     @Override
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
-        coverage.put("readIndices", readIndexRequests);
+        coverage.put("readIndexRequests", readIndexRequests);
         return coverage;
     }
 }

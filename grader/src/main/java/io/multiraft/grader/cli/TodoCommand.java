@@ -3,7 +3,7 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.SourceMethods;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
 import java.io.PrintWriter;
@@ -31,7 +31,7 @@ final class TodoCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
-        List<OpenMethod> open = SourceMethods.openMethods(LabHome.path()).stream()
+        List<UnwrittenMethod> open = SourceMethods.unwrittenMethods(LabHome.path()).stream()
                 .filter(method -> method.step().equals(step.name()))
                 .toList();
         PrintWriter out = spec.commandLine().getOut();
@@ -39,7 +39,7 @@ final class TodoCommand implements Callable<Integer> {
                 + (open.isEmpty()
                         ? "no methods are marked as unfinished"
                         : open.size() + (open.size() == 1 ? " method" : " methods") + " to write"));
-        for (OpenMethod method : open) {
+        for (UnwrittenMethod method : open) {
             out.println();
             out.println("  " + method.name() + (method.instruction().isEmpty() ? "" : ": " + method.instruction()));
             out.println("      " + LabHome.path().relativize(method.file()) + ":" + method.line());

@@ -33,14 +33,14 @@ final class Reconfigurer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Maximum number of attempts of a command that must succeed. Each attempt waits up to {@link #TIMEOUT}.
+     * How many times {@link #joinAll} and {@link #queryLatest} try before they report a violation.
      */
-    private static final int ATTEMPTS = 60;
+    private static final int MAX_ATTEMPTS = 60;
 
     private static final int MIN_PAUSE_MILLIS = 300;
     private static final int MAX_PAUSE_MILLIS = 4_000;
 
-    /** The pause is short while the configuration has no groups, because then the system serves no keys. */
+    /** Upper limit of the pause while the configuration has no groups. It is low because no key is served then. */
     private static final int MAX_PAUSE_WITHOUT_GROUPS_MILLIS = 1_000;
 
     private static final int NO_PAUSE_PERMILLE = 250;
@@ -49,7 +49,7 @@ final class Reconfigurer implements AutoCloseable {
     /** Probability of a join if both a join and a leave are possible. */
     private static final int JOIN_PERMILLE = 650;
 
-    private final SortedMap<Long, List<Address>> groups;
+    private final SortedMap<Long, List<Address>> allGroups;
     private final EventLog eventLog;
     private final HistoryRecorder recorder;
     private final SimRandom random;
@@ -73,7 +73,7 @@ final class Reconfigurer implements AutoCloseable {
             long seed,
             EventLog eventLog,
             HistoryRecorder recorder) {
-        this.groups = new TreeMap<>(groups);
+        this.allGroups = new TreeMap<>(groups);
         this.eventLog = eventLog;
         this.recorder = recorder;
         random = SimRandom.of(seed, RANDOM_STREAM);
@@ -119,9 +119,9 @@ final class Reconfigurer implements AutoCloseable {
         queryLatest();
         for (int attempt = 1; !groupsNotJoined().isEmpty(); attempt++) {
             Violation.unless(
-                    attempt <= ATTEMPTS,
+                    attempt <= MAX_ATTEMPTS,
                     Property.LIVENESS,
-                    () -> "The groups " + groupsNotJoined().keySet() + " have not joined after " + ATTEMPTS
+                    () -> "The groups " + groupsNotJoined().keySet() + " have not joined after " + MAX_ATTEMPTS
                             + " Join commands.");
             execute(
                     "join",
@@ -192,14 +192,14 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     private SortedMap<Long, List<Address>> groupsNotJoined() {
-        SortedMap<Long, List<Address>> notJoined = new TreeMap<>(groups);
+        SortedMap<Long, List<Address>> notJoined = new TreeMap<>(allGroups);
         notJoined.keySet().removeAll(latest.groups().keySet());
         return notJoined;
     }
 
     /**
-     * Executes a command and logs its effect. If the client gives up, the outcome is unknown. The configuration is
-     * therefore queried afterwards, but the command may still take effect after this query.
+     * Executes a command, then queries the configuration and logs what has changed. If the client has given up, the
+     * command may still take effect later.
      */
     private void execute(String kind, ConfigCommand command, String description) {
         ConfigResult result = configClient.execute(command);
@@ -233,7 +233,7 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     private void queryLatest() {
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
             if (configClient.execute(ConfigCommands.query(ConfigCommands.LATEST)) instanceof ConfigResult.Found found) {
                 latest = found.config();
                 return;
@@ -241,6 +241,6 @@ final class Reconfigurer implements AutoCloseable {
         }
         throw new Violation(
                 Property.LIVENESS,
-                "No config server has replied to a query within " + ATTEMPTS * TIMEOUT.toSeconds() + " s.");
+                "The config servers have not returned the latest configuration in " + MAX_ATTEMPTS + " attempts.");
     }
 }

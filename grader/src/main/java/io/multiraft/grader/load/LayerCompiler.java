@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.multiraft.config.Config;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.kv.KvServer;
 import io.multiraft.node.Node;
 import io.multiraft.shard.ShardServer;
@@ -50,10 +50,10 @@ public final class LayerCompiler {
     private static final String REFERENCE = "reference";
 
     /**
-     * Far more open methods than any step has. The limit is needed because a report lists them all, and no time limit
+     * Far more unwritten methods than any step has. The limit is needed because a report lists them all, and no time limit
      * applies while it is printed.
      */
-    private static final int MAX_OPEN_METHODS = 100;
+    private static final int MAX_UNWRITTEN_METHODS = 100;
 
     /** Compiles sources into an empty folder. */
     @FunctionalInterface
@@ -131,14 +131,14 @@ public final class LayerCompiler {
     }
 
     /** The methods of {@code step} that are still to be written; the reference has none. */
-    public List<OpenMethod> openMethods(ImplementationChoice choice, List<Layer> layers, String step) {
+    public List<UnwrittenMethod> unwrittenMethods(ImplementationChoice choice, List<Layer> layers, String step) {
         return layers.stream()
                 .filter(layer -> !choice.of(layer).equals(REFERENCE))
                 .map(layer -> SourceTree.of(home, choice.of(layer), layer))
                 .distinct()
-                .flatMap(tree -> SourceMethods.openMethods(tree).stream())
+                .flatMap(tree -> SourceMethods.unwrittenMethods(tree).stream())
                 .filter(method -> method.step().equals(step))
-                .limit(MAX_OPEN_METHODS)
+                .limit(MAX_UNWRITTEN_METHODS)
                 .toList();
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.objectweb.asm.Type;
 
 /**
- * The types and members that code under test may use. The file {@code node-api.txt} lists what is allowed of the JDK,
+ * The types and members that code under test may use. The file {@code node-api.txt} lists the allowed parts of the JDK,
  * protobuf and gRPC. The framework of the labs is allowed too, except for the code that connects nodes with real
  * networks and disks.
  *
@@ -24,15 +24,15 @@ final class NodeApi {
     private static final String FRAMEWORK = "io.multiraft.";
     private static final List<String> HOST_PACKAGES = List.of("io.multiraft.node.port.", "io.multiraft.host.");
 
-    /** Members of generated classes through which any field or method can be reached. */
+    /** Matches the names of protobuf's reflection methods. No framework member with such a name is allowed. */
     private static final String REFLECTIVE_MEMBERS = "getDescriptor.*|getValueDescriptor|internal.*|register.*";
 
     private static final NodeApi INSTANCE = new NodeApi(readLines());
 
     /** The allowed members of a type. {@code names} is an allow list if {@code isAllowList}, otherwise a deny list. */
     private record Members(boolean isAllowList, Set<String> names) {
-        boolean allow(String name, String overload) {
-            return isAllowList == (names.contains(name) || names.contains(overload));
+        boolean allows(String name, String nameWithParameters) {
+            return isAllowList == (names.contains(name) || names.contains(nameWithParameters));
         }
     }
 
@@ -64,24 +64,24 @@ final class NodeApi {
                 .toList();
     }
 
-    /** The restriction that a reference to {@code type} violates, if any. */
+    /** Returns the restriction that forbids {@code type}; empty if code may use it. */
     static Optional<Restriction> restrictionOf(String type) {
         String name = sourceName(type);
-        return INSTANCE.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.explaining(name, "type"));
+        return INSTANCE.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.explaining(name));
     }
 
-    /** The restriction that a class violates by extending or implementing {@code supertype}, if any. */
+    /** Returns the restriction that forbids extending or implementing {@code supertype}; empty if it is allowed. */
     static Optional<Restriction> restrictionOfExtending(String supertype) {
         String name = sourceName(supertype);
         boolean isAllowed = isFramework(name)
                 || isException(name)
                 || INSTANCE.extendableTypes.contains(name)
-                || INSTANCE.extendableTypes.contains(enclosingName(name) + ".*");
-        return isAllowed ? Optional.empty() : Optional.of(Restriction.explaining(name, "type"));
+                || INSTANCE.extendableTypes.contains(qualifierOf(name) + ".*");
+        return isAllowed ? Optional.empty() : Optional.of(Restriction.explaining(name));
     }
 
     /**
-     * The restriction that the use of a field or method violates, if any.
+     * Returns the restriction that forbids a field or method; empty if code may use it.
      *
      * @param type the type on which the member is used
      * @param declaringType {@code type} or the supertype from which it inherits the member
@@ -96,7 +96,7 @@ final class NodeApi {
     }
 
     /** For each type in {@code node-api.txt}, the names on its allow list or deny list. For tests. */
-    static Map<String, Set<String>> listed() {
+    static Map<String, Set<String>> listedMembersByType() {
         return INSTANCE.types.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, each -> each.getValue().names()));
@@ -107,35 +107,35 @@ final class NodeApi {
             return true;
         }
         return types.containsKey(type)
-                || types.containsKey(enclosingName(type) + ".*")
+                || types.containsKey(qualifierOf(type) + ".*")
                 || isException(type)
-                || outerType(type).isPresent();
+                || isAllowedAsNestedType(type);
     }
 
-    private boolean isAllowed(String type, String member, String overload) {
+    private boolean isAllowed(String type, String member, String memberWithParameters) {
         if (type.startsWith(FRAMEWORK)) {
             return isFramework(type)
                     && !member.matches(REFLECTIVE_MEMBERS)
                     && (!type.endsWith("Grpc") || member.matches("get\\w+Method"));
         }
         Members members = types.get(type);
-        return members == null ? isAllowed(type) : members.allow(member, overload);
+        return members == null ? isAllowed(type) : members.allows(member, memberWithParameters);
     }
 
     /**
-     * The nearest enclosing type of {@code type} that occurs in {@code node-api.txt}. Empty if there is none, or if it
-     * has an allow list, because its nested types are then forbidden.
+     * A nested type is allowed if its enclosing type has a line in {@code node-api.txt} without the word "only".
      */
-    private Optional<String> outerType(String type) {
-        return Stream.iterate(enclosingName(type), name -> !name.isEmpty(), NodeApi::enclosingName)
+    private boolean isAllowedAsNestedType(String type) {
+        return Stream.iterate(qualifierOf(type), name -> !name.isEmpty(), NodeApi::qualifierOf)
                 .filter(types::containsKey)
                 .findFirst()
-                .filter(outer -> !types.get(outer).isAllowList());
+                .filter(outer -> !types.get(outer).isAllowList())
+                .isPresent();
     }
 
     /**
-     * Whether {@code type} belongs to this project, but not to its code for real networks and disks. This is also true
-     * for the grader's own classes, which {@link LayerClassLoader} refuses to load.
+     * Whether {@code type} belongs to this project, but not to its code for real networks and disks. The grader's own
+     * classes need not be excluded here, because {@link LayerClassLoader} refuses to load them.
      */
     private static boolean isFramework(String type) {
         return type.startsWith(FRAMEWORK) && HOST_PACKAGES.stream().noneMatch(type::startsWith);
@@ -150,7 +150,8 @@ final class NodeApi {
         return type.replace('/', '.').replace('$', '.');
     }
 
-    private static String enclosingName(String type) {
+    /** The name of the enclosing type, or of the package for a top-level type. */
+    private static String qualifierOf(String type) {
         return type.substring(0, Math.max(0, type.lastIndexOf('.')));
     }
 

@@ -103,6 +103,11 @@ enum Restriction {
         this.uses = Pattern.compile(uses);
     }
 
+    /** The best explanation of why {@code type} as a whole is not allowed. */
+    static Restriction explaining(String type) {
+        return explaining(type, "anyMember");
+    }
+
     /** The best explanation of why {@code member} of {@code type} is not allowed. */
     static Restriction explaining(String type, String member) {
         String use = type + "." + member;

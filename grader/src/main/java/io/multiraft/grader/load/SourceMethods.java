@@ -37,13 +37,13 @@ public final class SourceMethods {
      * A method that is still to be written.
      *
      * @param step the step in which students write it
-     * @param line the number of the line that marks it as open
+     * @param line the number of the line that marks it as unwritten
      * @param name class and name, for example {@code RaftNode.requestVote}
      * @param instruction what the method must do; empty if this is unknown
      * @param throwsException whether it throws a {@link io.multiraft.node.TodoException}; false if it contains
      *     placeholder code that is sufficient for the earlier steps
      */
-    public record OpenMethod(
+    public record UnwrittenMethod(
             String step, Path file, int line, String name, String instruction, boolean throwsException) {}
 
     private final Path file;
@@ -60,9 +60,9 @@ public final class SourceMethods {
     }
 
     /** All methods in the sources of a lab that are still to be written, in the order of the files. */
-    public static List<OpenMethod> openMethods(SourceTree tree) {
+    public static List<UnwrittenMethod> unwrittenMethods(SourceTree tree) {
         return tree.files().stream()
-                .flatMap(file -> new SourceMethods(file).openMethods().stream())
+                .flatMap(file -> new SourceMethods(file).unwrittenMethods().stream())
                 .toList();
     }
 
@@ -76,9 +76,9 @@ public final class SourceMethods {
     }
 
     /** All methods that students still have to write in the repository {@code home}. */
-    public static List<OpenMethod> openMethods(Path home) {
+    public static List<UnwrittenMethod> unwrittenMethods(Path home) {
         return packagesOfStudent(home)
-                .flatMap(tree -> openMethods(tree).stream())
+                .flatMap(tree -> unwrittenMethods(tree).stream())
                 .toList();
     }
 
@@ -88,21 +88,21 @@ public final class SourceMethods {
                 .distinct();
     }
 
-    private List<OpenMethod> openMethods() {
-        List<OpenMethod> open = new ArrayList<>();
+    private List<UnwrittenMethod> unwrittenMethods() {
+        List<UnwrittenMethod> unwritten = new ArrayList<>();
         for (MatchResult found : TODO_EXCEPTION.matcher(text).results().toList()) {
             String instruction =
                     found.group(2).replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("^\"|\"\\s*$", "");
-            open.add(openMethod(found, instruction, true));
+            unwritten.add(unwrittenMethod(found, instruction, true));
         }
         for (MatchResult found : TODO_COMMENT.matcher(text).results().toList()) {
-            open.add(openMethod(found, summaryAbove(found), false));
+            unwritten.add(unwrittenMethod(found, summaryAbove(found), false));
         }
-        open.sort((one, other) -> Integer.compare(one.line(), other.line()));
-        return open;
+        unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
+        return unwritten;
     }
 
-    private OpenMethod openMethod(MatchResult marker, String instruction, boolean throwsException) {
+    private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction, boolean throwsException) {
         int line = lineOf(marker);
         String method = declarationAbove(line).stream()
                 .mapToObj(declaration -> declaredMethod(declaration).orElseThrow())
@@ -110,7 +110,7 @@ public final class SourceMethods {
                 .findFirst()
                 .map(name -> className + "." + name)
                 .orElse(className);
-        return new OpenMethod(marker.group(1), file, line, method, instruction, throwsException);
+        return new UnwrittenMethod(marker.group(1), file, line, method, instruction, throwsException);
     }
 
     private int lineOf(MatchResult match) {

@@ -3,9 +3,10 @@ package io.multiraft.grader.report;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +34,7 @@ public record GradeReport(
     /**
      * The result of a step.
      *
-     * @param openMethods methods that are still to be written; empty if the step has passed
+     * @param unwrittenMethods methods that are still to be written; empty if the step has passed
      */
     public record Step(
             String step,
@@ -41,9 +42,9 @@ public record GradeReport(
             long max,
             Status status,
             List<Test> tests,
-            @JsonIgnore List<OpenMethod> openMethods) {
+            @JsonIgnore List<UnwrittenMethod> unwrittenMethods) {
 
-        /** The result of a step without open methods. */
+        /** The result of a step without unwritten methods. */
         public Step(String step, long score, long max, Status status, List<Test> tests) {
             this(step, score, max, status, tests, List.of());
         }
@@ -54,7 +55,7 @@ public record GradeReport(
      *
      * @param points points that the test is worth
      * @param earned {@code points} if it passed, otherwise 0
-     * @param schedules number of runs
+     * @param runs number of runs
      * @param seed seed of the run that did not pass; the {@code seed} of the whole grading if the test passed or its
      *     failure does not belong to one run
      * @param coverage how often the runs reached certain situations
@@ -70,7 +71,7 @@ public record GradeReport(
             long points,
             long earned,
             Status status,
-            long schedules,
+            @JsonProperty("schedules") long runs,
             long events,
             double virtualSeconds,
             long seed,

@@ -3,7 +3,7 @@ package io.multiraft.grader.report;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
 import java.io.PrintWriter;
@@ -83,8 +83,8 @@ public final class TextReport {
         }
         if (step.tests().size() > 1 && allFailedForSameReason(step.tests())) {
             String earlierStep =
-                    printedReasons.putIfAbsent(reasonOf(step.tests().get(0)), step.step());
-            out.println("      FAIL all " + step.tests().size() + " tests for the same reason"
+                    printedReasons.putIfAbsent(reasonKey(step.tests().get(0)), step.step());
+            out.println("      all " + step.tests().size() + " tests failed for the same reason"
                     + (earlierStep == null ? ":" : " as in step " + earlierStep));
             if (earlierStep == null) {
                 printReason(step.tests().get(0).failure());
@@ -103,24 +103,24 @@ public final class TextReport {
                 .failure()
                 .message();
         out.println("      to do in step " + stepAndTask);
-        if (!stepAndTask.startsWith(step.step()) || step.openMethods().isEmpty()) {
-            return; // the task belongs to an earlier step, or no open method was found
+        if (!stepAndTask.startsWith(step.step()) || step.unwrittenMethods().isEmpty()) {
+            return; // the task belongs to an earlier step, or all methods of this step are written
         }
         out.println("      methods to write:");
         int placeWidth = 0;
         int nameWidth = 0;
-        for (OpenMethod method : step.openMethods()) {
+        for (UnwrittenMethod method : step.unwrittenMethods()) {
             placeWidth = Math.max(placeWidth, place(method).length());
             nameWidth = Math.max(nameWidth, method.name().length());
         }
         String format = "        %-" + placeWidth + "s  %-" + nameWidth + "s  %s";
-        for (OpenMethod method : step.openMethods()) {
+        for (UnwrittenMethod method : step.unwrittenMethods()) {
             String line = String.format(format, place(method), method.name(), method.instruction());
             out.println(UntrustedText.printable(line).stripTrailing());
         }
     }
 
-    private static String place(OpenMethod method) {
+    private static String place(UnwrittenMethod method) {
         return method.file().getFileName() + ":" + method.line();
     }
 
@@ -136,29 +136,29 @@ public final class TextReport {
 
     private static boolean allFailedForSameReason(List<GradeReport.Test> tests) {
         return tests.stream().allMatch(test -> test.status() == Status.FAILED)
-                && tests.stream().map(TextReport::reasonOf).distinct().count() == 1;
+                && tests.stream().map(TextReport::reasonKey).distinct().count() == 1;
     }
 
     /**
      * Identifies the reason of a failure. Crashes at the same place in the code, such as {@code RaftLog.java:41}, have
      * the same reason, although the rest of the message differs from test to test.
      */
-    private static String reasonOf(GradeReport.Test test) {
-        String message = test.failure().reason();
-        Matcher place = PLACE_IN_CODE.matcher(message);
-        return test.failure().property() == Property.CRASH && place.find() ? place.group() : message;
+    private static String reasonKey(GradeReport.Test test) {
+        String reason = test.failure().reason();
+        Matcher place = PLACE_IN_CODE.matcher(reason);
+        return test.failure().property() == Property.CRASH && place.find() ? place.group() : reason;
     }
 
     /** Prints a reason, shortened if it is long. {@link #printPrimaryFailure} describes one failure in full. */
     private void printReason(GradeReport.Failure failure) {
-        String message = failure.reason();
-        if (message.length() > MAX_REASON_LENGTH) {
-            int end = message.lastIndexOf(". ", MAX_REASON_LENGTH);
-            message = end > MAX_REASON_LENGTH / 3
-                    ? message.substring(0, end + 1) + " …"
-                    : message.substring(0, MAX_REASON_LENGTH) + "…";
+        String reason = failure.reason();
+        if (reason.length() > MAX_REASON_LENGTH) {
+            int end = reason.lastIndexOf(". ", MAX_REASON_LENGTH);
+            reason = end > MAX_REASON_LENGTH / 3
+                    ? reason.substring(0, end + 1) + " …"
+                    : reason.substring(0, MAX_REASON_LENGTH) + "…";
         }
-        out.println("             " + (failure.property() == null ? "" : failure.property() + ": ") + message);
+        out.println("             " + (failure.property() == null ? "" : failure.property() + ": ") + reason);
     }
 
     private void printTest(GradeReport.Test test) {
@@ -171,18 +171,18 @@ public final class TextReport {
         };
         boolean isRepeated = test.status() != Status.NOT_STARTED
                 && test.failure() != null
-                && printedReasons.containsKey(reasonOf(test));
+                && printedReasons.containsKey(reasonKey(test));
         printWithPoints(
-                "      " + mark + " " + test.title() + (isRepeated ? " (same reason as above)" : ""),
+                "      " + mark + " " + test.title() + (isRepeated ? " (same reason as an earlier test)" : ""),
                 test.earned(),
                 test.points());
         if (test.status() == Status.NOT_STARTED) {
             out.println("             to do in step " + test.failure().message());
-        } else if (test.failure() != null && printedReasons.putIfAbsent(reasonOf(test), test.step()) == null) {
+        } else if (test.failure() != null && printedReasons.putIfAbsent(reasonKey(test), test.step()) == null) {
             printReason(test.failure());
         }
         if (showsCoverage && !test.coverage().isEmpty()) {
-            out.println("             coverage of " + Quantity.of(test.schedules(), "run") + ": " + test.coverage());
+            out.println("             coverage of " + Quantity.of(test.runs(), "run") + ": " + test.coverage());
         }
     }
 
@@ -214,7 +214,7 @@ public final class TextReport {
                     String.format(
                             Locale.ROOT, "%.3f s of virtual time, event %d", failure.atSeconds(), failure.atEvent()));
         }
-        // a model-based test lists its events; a randomized test has a schedule, and lists its faults
+        // only a randomized test has a schedule, and its story lists faults instead of events
         printParagraphs(out, WIDTH, failure.schedule() == null ? "events" : "faults", failure.story());
         printIfKnown("hint", failure.hint() == null ? null : failure.hint() + " (For more, enter ./lab hint.)");
         printIfKnown("handout", failure.handout());
@@ -276,7 +276,7 @@ public final class TextReport {
         for (GradeReport.Lab lab : report.labs()) {
             for (GradeReport.Step step : lab.steps()) {
                 for (GradeReport.Test test : step.tests()) {
-                    runs += test.schedules();
+                    runs += test.runs();
                     events += test.events();
                     virtualSeconds += test.virtualSeconds();
                 }
@@ -292,7 +292,7 @@ public final class TextReport {
                 virtualSeconds,
                 wallSeconds,
                 events / Math.max(0.001, wallSeconds),
-                report.seed() == 0 ? "secret" : report.seed()));
+                report.seed() == 0 ? "secret" : report.seed())); // GradeReport.seed() is 0 if the seed is secret
         printWithPoints("total", report.score(), report.max());
     }
 }

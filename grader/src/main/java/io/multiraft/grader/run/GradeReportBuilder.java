@@ -2,7 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.SimRandom;
@@ -21,24 +21,24 @@ final class GradeReportBuilder {
     private final long seed;
     private final List<String> notes;
     private final BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain;
-    private final Function<PlannedTest, List<OpenMethod>> openMethods;
+    private final Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods;
 
     /**
      * Creates a builder.
      *
      * @param seed seed of the whole grading; 0 if it is secret
      * @param explain describes a failure
-     * @param openMethods finds the methods that are still to be written in the step of a test
+     * @param unwrittenMethods finds the methods that are still to be written in the step of a test
      */
     GradeReportBuilder(
             long seed,
             List<String> notes,
             BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain,
-            Function<PlannedTest, List<OpenMethod>> openMethods) {
+            Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods) {
         this.seed = seed;
         this.notes = notes;
         this.explain = explain;
-        this.openMethods = openMethods;
+        this.unwrittenMethods = unwrittenMethods;
     }
 
     GradeReport build(Collection<Grading.Tally> tallies) {
@@ -85,7 +85,7 @@ final class GradeReportBuilder {
     private GradeReport.Step step(String name, List<GradeReport.Test> tests, PlannedTest firstTest) {
         Status status =
                 Status.worst(tests.stream().map(GradeReport.Test::status).toList());
-        List<OpenMethod> open = status == Status.PASSED ? List.of() : openMethods.apply(firstTest);
+        List<UnwrittenMethod> open = status == Status.PASSED ? List.of() : unwrittenMethods.apply(firstTest);
         return new GradeReport.Step(
                 name,
                 tests.stream().mapToLong(GradeReport.Test::earned).sum(),
@@ -96,8 +96,8 @@ final class GradeReportBuilder {
     }
 
     /**
-     * Whether a step with open methods counts as not started. It does if no test passed, none ended with a grader
-     * error, and at least one reached a {@code TodoException}. Failed tests are allowed, because some open methods do
+     * Whether a step with unwritten methods counts as not started. It does if no test passed, none ended with a grader
+     * error, and at least one reached a {@code TodoException}. Failed tests are allowed, because some unwritten methods do
      * nothing instead of throwing that exception.
      */
     private static boolean isNotStarted(List<GradeReport.Test> tests) {

@@ -5,7 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.timeline.TimelinePage;
@@ -175,11 +175,12 @@ public final class Grading {
         FailureReporter reporter =
                 new FailureReporter(home, requested, new FaultyLayerFinder(compiler, workers, seeds), workers);
         if (brief) {
-            return new GradeReportBuilder(seeds.base(), planner.notes(), reporter::describeBriefly, this::openMethods)
+            return new GradeReportBuilder(
+                            seeds.base(), planner.notes(), reporter::describeBriefly, this::unwrittenMethods)
                     .build(tallies.values());
         }
         tallies.keySet().forEach(reporter::deleteFiles);
-        return new GradeReportBuilder(seeds.base(), planner.notes(), reporter::analyse, this::openMethods)
+        return new GradeReportBuilder(seeds.base(), planner.notes(), reporter::analyse, this::unwrittenMethods)
                 .build(tallies.values());
     }
 
@@ -188,11 +189,11 @@ public final class Grading {
         cancelled = true;
     }
 
-    private List<OpenMethod> openMethods(PlannedTest planned) {
+    private List<UnwrittenMethod> unwrittenMethods(PlannedTest planned) {
         TestCase test = planned.test();
         return planned.reasonNotRun().isPresent()
                 ? List.of()
-                : compiler.openMethods(planned.choice(), Layer.usedBy(test.lab()), test.step());
+                : compiler.unwrittenMethods(planned.choice(), Layer.usedBy(test.lab()), test.step());
     }
 
     /** Returns all slices in the order of the tests, and adds a tally for each test to {@code tallies}. */

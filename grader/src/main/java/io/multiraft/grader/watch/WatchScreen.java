@@ -239,7 +239,7 @@ final class WatchScreen {
     private void printTask(PrintWriter out, int width, GradeReport.Test test) {
         String task = test.failure().message();
         TextReport.printParagraph(out, width, test.status() == Status.NOT_STARTED ? "TO DO" : "NO RESULT", task);
-        SourceMethods.openMethods(home).stream()
+        SourceMethods.unwrittenMethods(home).stream()
                 .filter(method -> task.equals(method.step() + ": " + method.instruction()))
                 .findFirst()
                 .ifPresent(method -> TextReport.printParagraph(

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =
-            "breaks-the-xml,ends-the-process,forges-an-open-method,forges-the-report,"
+            "breaks-the-xml,ends-the-process,forges-an-unwritten-method,forges-the-report,"
                     + "has-endless-causes,remembers-the-first-start,keeps-data-in-the-factory,links-to-a-secret,"
                     + "reads-a-file-and-reports-it,starts-a-process";
 

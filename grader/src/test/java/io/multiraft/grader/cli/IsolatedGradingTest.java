@@ -117,7 +117,7 @@ class IsolatedGradingTest {
     }
 
     @Test
-    void longListsOfOpenMethodsAreShortened() throws IOException {
+    void longListsOfUnwrittenMethodsAreShortened() throws IOException {
         LabCommand result = gradeWith("eve", Map.of("base", "skeleton"), "B.java", "// TODO 1A\n".repeat(500));
         assertThat(result.out().lines().count()).isBetween(100L, 150L);
     }

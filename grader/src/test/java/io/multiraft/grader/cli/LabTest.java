@@ -169,7 +169,7 @@ class LabTest {
     }
 
     @Test
-    void openMethodsAndProgressAreListed() throws IOException {
+    void unwrittenMethodsAndProgressAreListed() throws IOException {
         assertThat(LabCommand.run("todo", "1A").out())
                 .contains("RaftNode.requestVote", "lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java:");
         JsonNode progress =

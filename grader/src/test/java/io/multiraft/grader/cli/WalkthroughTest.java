@@ -82,7 +82,7 @@ class WalkthroughTest {
             ports.put(matcher.group(1), "");
         }
         List<Integer> free = new ArrayList<>(LocalCluster.freePorts(ports.size()));
-        ports.replaceAll((port, none) -> Integer.toString(free.remove(0)));
+        ports.replaceAll((port, placeholder) -> Integer.toString(free.remove(0)));
         return PORT.matcher(page).replaceAll(found -> "127.0.0.1:" + ports.get(found.group(1)));
     }
 

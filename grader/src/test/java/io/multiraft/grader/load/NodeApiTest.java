@@ -15,7 +15,8 @@ class NodeApiTest {
     /** A misspelt name in the list would allow too much or too little. */
     @Test
     void allListedTypesAndMembersExist() throws ClassNotFoundException {
-        for (Map.Entry<String, Set<String>> entry : NodeApi.listed().entrySet()) {
+        for (Map.Entry<String, Set<String>> entry :
+                NodeApi.listedMembersByType().entrySet()) {
             if (!entry.getKey().endsWith(".*")) {
                 Set<String> unknown = new HashSet<>(entry.getValue());
                 unknown.removeAll(members(classNamed(entry.getKey())));

@@ -41,14 +41,15 @@ class SourceMethodsTest {
     private Path home;
 
     @Test
-    void openMethodsHaveALocationAndAnInstruction() throws IOException {
+    void unwrittenMethodsHaveALocationAndAnInstruction() throws IOException {
         Path folder = Files.createDirectories(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1"));
         Path file = Files.writeString(folder.resolve("Log.java"), CODE);
-        assertThat(SourceMethods.openMethods(home))
+        assertThat(SourceMethods.unwrittenMethods(home))
                 .containsExactly(
-                        new SourceMethods.OpenMethod("1B", file, 6, "Log", "Creates an empty log", false),
-                        new SourceMethods.OpenMethod("1B", file, 12, "Log.append", "append the \\\"entry\\\"", true),
-                        new SourceMethods.OpenMethod(
+                        new SourceMethods.UnwrittenMethod("1B", file, 6, "Log", "Creates an empty log", false),
+                        new SourceMethods.UnwrittenMethod(
+                                "1B", file, 12, "Log.append", "append the \\\"entry\\\"", true),
+                        new SourceMethods.UnwrittenMethod(
                                 "1D", file, 22, "Log.compactTo", "Removes all entries up to index", false));
         assertThat(SourceMethods.locate(home, "Log.compactTo")).contains(home.relativize(file) + ":21");
         assertThat(SourceMethods.locate(home, "Log.removeUpTo")).isEmpty();

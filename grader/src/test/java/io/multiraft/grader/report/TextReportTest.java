@@ -4,7 +4,7 @@ package io.multiraft.grader.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.load.SourceMethods.OpenMethod;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -52,8 +52,8 @@ class TextReportTest {
                         failed("third", "1B", Property.CRASH, CRASH.formatted(9)),
                         failed("fourth", "1B", Property.CRASH, CRASH.formatted(10))));
         assertThat(text)
-                .contains("FAIL all 2 tests for the same reason:")
-                .contains("FAIL all 2 tests for the same reason as in step 1A");
+                .contains("all 2 tests failed for the same reason:")
+                .contains("all 2 tests failed for the same reason as in step 1A");
         assertThat(text.substring(0, text.indexOf("Fix this first")).split("RaftLog.java:41", -1))
                 .hasSize(2);
     }
@@ -67,7 +67,7 @@ class TextReportTest {
                 failed("failed", "1A", Property.DETERMINISM, reason)));
         assertThat(text)
                 .contains(
-                        "FAIL all 2 tests for the same reason:\n             DETERMINISM: the code was not run: RaftLog")
+                        "all 2 tests failed for the same reason:\n             DETERMINISM: the code was not run: RaftLog")
                 .contains("Fix this first (step 1A): failed\n");
     }
 
@@ -82,13 +82,13 @@ class TextReportTest {
     }
 
     @Test
-    void aStepThatIsNotStartedShowsItsOpenMethodsAndNoFailures() {
+    void aStepThatIsNotStartedShowsItsUnwrittenMethodsAndNoFailures() {
         GradeReport.Test todo =
                 test("first", "1A", Status.NOT_STARTED, GradeReport.Failure.ofMessage("1A: reply to RequestVote"));
         GradeReport.Test failed = failed("second", "1A", Property.LIVENESS, "There is no leader.");
-        List<OpenMethod> open = List.of(
-                new OpenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote", true),
-                new OpenMethod("1A", Path.of("Quorum.java"), 9, "majority", "", false));
+        List<UnwrittenMethod> open = List.of(
+                new UnwrittenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote", true),
+                new UnwrittenMethod("1A", Path.of("Quorum.java"), 9, "majority", "", false));
         String text = reportOf(new GradeReport.Step("1A", 0, 2, Status.NOT_STARTED, List.of(failed, todo), open));
         assertThat(text)
                 .contains("      to do in step 1A: reply to RequestVote\n")

@@ -86,7 +86,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /** Syncs the directory of LevelDB, so that newly created files are found after a power failure. */
-    void syncDatabase() {
+    void syncDatabaseDirectory() {
         try {
             sync(databasePath());
         } catch (IOException e) {

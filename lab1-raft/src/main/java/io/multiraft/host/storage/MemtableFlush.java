@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * still answers reads of the keys that it contains, and after a crash the memtable is rebuilt from the write-ahead log.
  */
 final class MemtableFlush {
-    /** Key of the checkpoint: the number of the first write-ahead log segment that recovery replays. */
+    /** The key of the checkpoint. The checkpoint is the number of the first write-ahead log segment that recovery replays. */
     static final PhysicalKey CHECKPOINT_KEY = PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, Keys.ofText("c"));
 
-    /** A throttled flush writes small batches, each of which takes about as long as a sync of the write-ahead log. */
+    /** The write-ahead log shares the disk with LevelDB, so large batches would delay its syncs. */
     private static final int THROTTLED_BATCH_BYTES = 32 << 10;
 
     private final LevelDb db;
@@ -40,13 +40,16 @@ final class MemtableFlush {
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.entries().forEach(this::add);
-        // The caller removes the obsolete segments next, so nothing of this flush may be lost. But when LevelDB is
-        // opened after a crash, it may silently drop a damaged last batch. So the last batch only repeats the
-        // checkpoint.
-        for (int copy = 0; copy < 2; copy++) {
-            batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
-            writeBatch();
-        }
+        writeBatchWithCheckpoint(checkpoint);
+        // The caller removes the obsolete segments next, so this flush must be completely durable. But when LevelDB is
+        // opened after a crash, it can silently drop a damaged last batch. So write one more batch with
+        // nothing new: then the last batch contains nothing that is needed.
+        writeBatchWithCheckpoint(checkpoint);
+    }
+
+    private void writeBatchWithCheckpoint(long checkpoint) {
+        batch.put(CHECKPOINT_KEY, Optional.of(Keys.ofLong(checkpoint)));
+        writeBatch();
     }
 
     /** Deletes the keys of the range one by one, because LevelDB has no range deletion. */
@@ -69,7 +72,7 @@ final class MemtableFlush {
 
     private void writeBatch() {
         db.write(batch);
-        directory.syncDatabase(); // LevelDB may have created a new file
+        directory.syncDatabaseDirectory(); // in case LevelDB has just created a file
         batch.clear();
         batchBytes = 0;
     }

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * Reads, checks and replays the segments of a {@link WriteAheadLog} when a data directory is opened. The checks are:
  *
  * <ul>
- *   <li>Each file has valid checksums, and the size that its header states.
+ *   <li>All checksums are valid.
+ *   <li>The size of each file equals the size in its header.
  *   <li>The last complete record of a segment ends at the offset that the header of the next segment states.
- *   <li>The first segment that is not flushed yet and all later segments exist.
+ *   <li>A segment may be missing only if its writes are already in LevelDB.
  * </ul>
  *
  * <p>A torn record at the end of a segment is ignored, because a power failure can leave one.
@@ -29,8 +30,8 @@ final class WriteAheadLogRecovery {
     private final DataDirectory directory;
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
 
-    /** Number of the file that was prepared as the next segment, or 0 if there is none. */
-    private long nextSegmentNumber;
+    /** Number of the file that was preallocated for the next segment, or 0 if there is none. */
+    private long preallocatedNumber;
 
     private record Segment(Path path, WriteAheadLog.Header header, LogFile.Content content) {
         boolean hasTornRecord() {
@@ -64,7 +65,7 @@ final class WriteAheadLogRecovery {
             paths = files.sorted().toList();
         }
         for (Path path : paths) {
-            WriteAheadLog.numberOf(path, WriteAheadLog.NEXT_SUFFIX).ifPresent(next -> nextSegmentNumber = next);
+            WriteAheadLog.numberOf(path, WriteAheadLog.NEXT_SUFFIX).ifPresent(next -> preallocatedNumber = next);
             Optional<Long> number = WriteAheadLog.numberOf(path, WriteAheadLog.SEGMENT_SUFFIX);
             if (number.isPresent()) {
                 segments.put(number.get(), read(path, number.get()));
@@ -141,8 +142,11 @@ final class WriteAheadLogRecovery {
      */
     Memtable replay(Optional<Long> firstUnflushedSegment) throws IOException, DataDirectoryException {
         Memtable memtable = new Memtable();
-        long last = Math.max(Math.max(lastSegmentNumber(), nextSegmentNumber - 1), firstUnflushedSegment.orElse(0L));
-        for (long number = firstUnflushedSegment.orElse(1L); number <= last; number++) {
+        // If the file for segment n is preallocated, segment n - 1 must exist. So we also notice if the
+        // newest segment has been lost.
+        long lastExpected =
+                Math.max(Math.max(lastSegmentNumber(), preallocatedNumber - 1), firstUnflushedSegment.orElse(0L));
+        for (long number = firstUnflushedSegment.orElse(1L); number <= lastExpected; number++) {
             Segment segment = segments.get(number);
             if (segment == null) {
                 throw missing(number);

@@ -270,7 +270,7 @@ final class RaftNode implements Raft {
         // Deviation: do not install a snapshot whose entries are all committed here; the state must never go back
         boolean done = request.getLastIncludedIndex() <= commitIndex;
         // InstallSnapshot 2 to 5: save the chunks in order (deviation: offsets count records, not bytes)
-        if (!done && snapshotReceiver.accept(request)) {
+        if (!done && snapshotReceiver.addChunkAndCheckComplete(request)) {
             restoreFromSnapshot(request.getLastIncludedIndex(), request.getLastIncludedTerm());
             done = true;
         }

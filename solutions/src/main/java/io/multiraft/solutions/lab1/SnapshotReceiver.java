@@ -43,7 +43,7 @@ final class SnapshotReceiver {
      *
      * @return whether the snapshot is complete
      */
-    boolean accept(InstallSnapshotRequest request) {
+    boolean addChunkAndCheckComplete(InstallSnapshotRequest request) {
         // region 1D | throw new TodoException("1D", "save the chunk if it is the next one");
         SnapshotId snapshot = new SnapshotId(request.getLeader(), request.getTerm(), request.getLastIncludedIndex());
         if (currentSnapshot.isEmpty() || !currentSnapshot.get().equals(snapshot)) {

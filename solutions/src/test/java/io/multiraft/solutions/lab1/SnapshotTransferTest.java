@@ -36,18 +36,18 @@ class SnapshotTransferTest {
             @ForAll @Size(max = 30) List<Boolean> repeated) {
         fill(sizes);
         SnapshotSender sender = sender(7, maxBytes);
-        for (int number = 0; ; number++) {
+        for (int chunkIndex = 0; ; chunkIndex++) {
             InstallSnapshotRequest chunk = sender.chunkToSend(NOW_MICROS);
             assertThat(chunk.getSerializedSize() <= maxBytes + 40 || chunk.getRecordsCount() == 1)
                     .isTrue();
-            boolean complete = receiver.accept(chunk);
+            boolean complete = receiver.addChunkAndCheckComplete(chunk);
             if (complete) {
                 break;
             }
-            if (number < repeated.size() && repeated.get(number)) {
-                assertThat(receiver.accept(chunk)).isFalse();
+            if (chunkIndex < repeated.size() && repeated.get(chunkIndex)) {
+                assertThat(receiver.addChunkAndCheckComplete(chunk)).isFalse();
             }
-            assertThat(number).isLessThan(sizes.size());
+            assertThat(chunkIndex).isLessThan(sizes.size()); // at most one chunk per record
             sender.moveTo(receiver.nextOffset());
         }
         assertThat(received()).isEqualTo(source.image().toMap().getOrDefault(StateMachine.KEYSPACE, Map.of()));
@@ -58,17 +58,18 @@ class SnapshotTransferTest {
     void aRestartedReceiverStartsAgainWithTheFirstChunk() {
         fill(List.of(50, 50, 50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.accept(sender.chunkToSend(NOW_MICROS));
+        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
         sender.moveTo(receiver.nextOffset());
-        receiver.accept(sender.chunkToSend(NOW_MICROS));
+        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
         sender.moveTo(receiver.nextOffset());
 
         SnapshotReceiver restarted = new SnapshotReceiver(target);
         assertThat(received()).isEmpty();
-        assertThat(restarted.accept(sender.chunkToSend(NOW_MICROS))).isFalse();
+        assertThat(restarted.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS)))
+                .isFalse();
         assertThat(restarted.nextOffset()).isZero();
         sender.moveTo(0);
-        while (!restarted.accept(sender.chunkToSend(NOW_MICROS))) {
+        while (!restarted.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS))) {
             sender.moveTo(restarted.nextOffset());
         }
         assertThat(received()).hasSize(4);
@@ -78,14 +79,16 @@ class SnapshotTransferTest {
     void aChunkOfAnotherSnapshotDiscardsThePartialSnapshot() {
         fill(List.of(50, 50));
         SnapshotSender first = sender(7, 60);
-        receiver.accept(first.chunkToSend(NOW_MICROS));
+        receiver.addChunkAndCheckComplete(first.chunkToSend(NOW_MICROS));
         first.moveTo(1);
 
         fill(List.of(50, 50, 50));
         SnapshotSender second = sender(9, 60);
-        assertThat(receiver.accept(second.chunkToSend(NOW_MICROS))).isFalse();
+        assertThat(receiver.addChunkAndCheckComplete(second.chunkToSend(NOW_MICROS)))
+                .isFalse();
         assertThat(received()).hasSize(1);
-        assertThat(receiver.accept(first.chunkToSend(NOW_MICROS))).isFalse();
+        assertThat(receiver.addChunkAndCheckComplete(first.chunkToSend(NOW_MICROS)))
+                .isFalse();
         assertThat(receiver.nextOffset()).isZero();
         assertThat(received()).isEmpty();
     }
@@ -93,7 +96,7 @@ class SnapshotTransferTest {
     @Test
     void aPartialSnapshotIsDiscardedWhenTheLogHasCaughtUp() {
         fill(List.of(50, 50));
-        receiver.accept(sender(7, 60).chunkToSend(NOW_MICROS));
+        receiver.addChunkAndCheckComplete(sender(7, 60).chunkToSend(NOW_MICROS));
         receiver.discardIfCaughtUp(6);
         assertThat(received()).hasSize(1);
         receiver.discardIfCaughtUp(7);
@@ -104,18 +107,20 @@ class SnapshotTransferTest {
     void aSnapshotIsNotAffectedByLaterWrites() {
         fill(List.of(50, 50));
         SnapshotSender sender = sender(7, 60);
-        receiver.accept(sender.chunkToSend(NOW_MICROS));
+        receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS));
         source.write(
                 Durability.RELAXED,
                 WriteBatch.builder().clear(StateMachine.KEYSPACE).build());
         sender.moveTo(receiver.nextOffset());
-        assertThat(receiver.accept(sender.chunkToSend(NOW_MICROS))).isTrue();
+        assertThat(receiver.addChunkAndCheckComplete(sender.chunkToSend(NOW_MICROS)))
+                .isTrue();
         assertThat(received()).hasSize(2);
     }
 
     @Test
     void anEmptySnapshotIsASingleChunk() {
-        assertThat(receiver.accept(sender(7, 60).chunkToSend(NOW_MICROS))).isTrue();
+        assertThat(receiver.addChunkAndCheckComplete(sender(7, 60).chunkToSend(NOW_MICROS)))
+                .isTrue();
     }
 
     @Test

@@ -155,7 +155,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                     test.points(),
                     test.earned(),
                     test.status(),
-                    test.schedules(),
+                    test.runs(),
                     test.events(),
                     test.virtualSeconds(),
                     0,

@@ -42,7 +42,7 @@ final class SourceFiles {
         }
         if (segments.contains("..")) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the path " + path + " points outside the archive");
+                    Reason.UNREADABLE, "a path in an archive must not contain \"..\": " + path);
         } else if (path.indexOf('\0') >= 0) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the archive contains a path that is not valid: " + path.replace('\0', '?'));

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordedHistoriesTest {
 
+    /** The column "model" names the format of the file. */
     private static final String HEADER = "file\tmodel\tverdict\tops\tsteps";
 
     @TempDir
@@ -55,11 +56,11 @@ class RecordedHistoriesTest {
     @Test
     void externalHistoriesHaveTheExpectedVerdicts() throws IOException {
         String histories = System.getProperty("histories");
-        assumeTrue(histories != null, "skipped: choose a folder with recorded histories with -Dhistories=DIR");
+        assumeTrue(histories != null, "skipped: set -Dhistories=DIR to a folder of recorded histories");
         assertExpectedVerdicts(Path.of(histories), 50);
     }
 
-    private RecordedHistories historiesWithTable(String... lines) throws IOException {
+    private RecordedHistories folderWithVerdictsFile(String... lines) throws IOException {
         Files.write(folder.resolve("verdicts.tsv"), List.of(lines));
         return new RecordedHistories(folder);
     }
@@ -70,14 +71,14 @@ class RecordedHistoriesTest {
                 .hasMessageContaining("there is no folder " + folder.resolve("nowhere"));
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv; choose a folder");
-        assertThatThrownBy(historiesWithTable()::expectedVerdicts)
+        assertThatThrownBy(folderWithVerdictsFile()::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:1: the first line must be the header");
-        assertThatThrownBy(historiesWithTable("a.txt\tkv\tOk\t1\t1")::expectedVerdicts)
+        assertThatThrownBy(folderWithVerdictsFile("a.txt\tkv\tOk\t1\t1")::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:1: the first line must be the header");
-        assertThatThrownBy(historiesWithTable(HEADER)::expectedVerdicts).hasMessageContaining("lists no histories");
-        assertThatThrownBy(historiesWithTable(HEADER, " a.txt\tkv")::expectedVerdicts)
+        assertThatThrownBy(folderWithVerdictsFile(HEADER)::expectedVerdicts).hasMessageContaining("lists no histories");
+        assertThatThrownBy(folderWithVerdictsFile(HEADER, " a.txt\tkv")::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:2: a row must have five columns");
-        assertThatThrownBy(historiesWithTable(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
+        assertThatThrownBy(folderWithVerdictsFile(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
                 .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
         Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0xff, '\n'});
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts).hasMessageContaining("not UTF-8 text");
@@ -85,7 +86,7 @@ class RecordedHistoriesTest {
 
     @Test
     void aMissingHistoryFileIsReported() throws IOException {
-        RecordedHistories recorded = historiesWithTable(HEADER, "a.txt\tkv\tOk\t1\t1");
+        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\tkv\tOk\t1\t1");
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
                 .hasMessageContaining("a.txt, but verdicts.tsv lists it");
     }
@@ -106,8 +107,8 @@ class RecordedHistoriesTest {
                 "etcd-register-cas | INFO  jepsen.util - 0  :invoke :write nil           | 1: the value does not match the operation",
                 "zookeeper      | nonsense                                                | unknown format zookeeper",
             })
-    void anInvalidLineIsReported(String model, String lines, String message) throws IOException {
-        RecordedHistories recorded = historiesWithTable(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
+    void anInvalidLineIsReported(String format, String lines, String message) throws IOException {
+        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\t" + format + "\tOk\t1\t1");
         Files.writeString(folder.resolve("a.txt"), lines.replace("\\n", "\n"));
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
                 .hasMessageContaining("a.txt:" + (message.startsWith("unknown format") ? " " : "") + message);

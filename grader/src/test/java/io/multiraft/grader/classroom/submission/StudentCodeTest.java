@@ -138,7 +138,7 @@ class StudentCodeTest {
     @Test
     void pathsThatLeadOutOfAnArchiveAreRejected() throws IOException {
         zip("eve.zip", StandardCharsets.UTF_8, "../../MyRaft.java", SOURCE);
-        assertRejected(Reason.UNREADABLE, "points outside the archive");
+        assertRejected(Reason.UNREADABLE, "must not contain \"..\"");
     }
 
     @Test
