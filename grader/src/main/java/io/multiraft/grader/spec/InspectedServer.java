@@ -103,8 +103,7 @@ final class InspectedServer implements Node {
             reply.send(ByteString.EMPTY);
         });
         services.handleTask(READ, (ignored, reply) -> {
-            ReadJudge.Read read = reads.remove();
-            raft.readIndex(result -> read.complete(result, raft.status()));
+            requestReadIndex(reads.remove());
             reply.send(ByteString.EMPTY);
         });
         raft.start(new MeteredContext(context), services);
@@ -113,6 +112,13 @@ final class InspectedServer implements Node {
     /** Adds a read for the task {@link #READ}. */
     void addRead(ReadJudge.Read read) {
         reads.add(read);
+    }
+
+    private void requestReadIndex(ReadJudge.Read read) {
+        raft.readIndex(result -> {
+            read.complete(result, raft.status());
+            read.startFollowUp().ifPresent(this::requestReadIndex);
+        });
     }
 
     private void propose(ByteString command) {

@@ -138,7 +138,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 times.electionTimeoutMax(),
                 PAYLOAD_BYTES[random.nextInt(PAYLOAD_BYTES.length)],
                 MAX_COMMAND_BYTES,
-                false);
+                SimRandom.of(seed, 0x42415443).nextBoolean());
         this.config = new RaftConfig(
                 IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList(), options);
         this.judge = new RaftJudge(
@@ -219,13 +219,15 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             case PROPOSE -> {
                 if (step.amount() % 10 == 0) {
                     proposeRegularly();
+                } else if (step.amount() % 10 == 1 && !peers.isEmpty()) {
+                    proposeJustBeforeElection(peers.get(step.peer() % peers.size()));
                 } else {
                     propose(step.choice() % 5 == 0 ? MAX_COMMAND_BYTES + step.amount() % 2 : commandBytes);
                 }
             }
             case RESTART -> restart(step.choice() % 2 == 0);
             case COMPACT -> compact();
-            case READ -> read();
+            case READ -> read(step.choice() % 4 == 0);
         }
         if (wasCandidate && judge.state().role() == Role.LEADER) {
             record("n1 is now the leader of term " + judge.state().term() + ".");
@@ -685,9 +687,24 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         }
     }
 
-    private void read() {
-        record("A read arrives, and the service requests a read index.");
-        server.addRead(readJudge.recordArrival());
+    /**
+     * The server handles a proposal and a request with a higher term in a row, before any timer can fire. A leader that
+     * sends its proposals with a timer must notice that it has stepped down in between.
+     */
+    private void proposeJustBeforeElection(ScriptedRaftPeer candidate) {
+        SimNode node = simulation.node(SERVER);
+        simulation.setPaused(node, true);
+        record("The service proposes a command of " + commandBytes + " bytes, at the same time as the next event.");
+        simulation.submit(SERVER, InspectedServer.PROPOSE, newCommand(commandBytes), result -> {});
+        simulation.after(IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
+        long term = 1 + Math.max(candidate.state().term(), judge.state().term());
+        requestVoteWithoutWinning(candidate, term, SAME_LAST_ENTRY);
+    }
+
+    private void read(boolean hasFollowUp) {
+        record("A read arrives, and the service requests a read index."
+                + (hasFollowUp ? " In the callback, it will request another one." : ""));
+        server.addRead(hasFollowUp ? readJudge.recordArrivalWithFollowUp() : readJudge.recordArrival());
         simulation.submit(SERVER, InspectedServer.READ, ByteString.EMPTY, result -> {});
         run(MILLI);
     }
@@ -715,7 +732,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void examine() {
         record("Now the test checks whether n1 still works.");
         if (peers.isEmpty()) {
-            runUntil(RECOVERY_TIMEOUT, () -> judge.state().role() == Role.LEADER);
+            runUntil(RECOVERY_TIMEOUT, () -> isLeader() && readJudge.isDone());
+            Violation.unless(readJudge.isDone(), Property.LIVENESS, readJudge::unansweredReadMessage);
             return;
         }
         if (profile.hasRestarts() && examinesVote) {

@@ -108,6 +108,11 @@ public enum RaftTestProfile {
     private static final int CHOICES = 1_000;
     private static final int ELECTION_PERMILLE = 60;
 
+    private static final RaftStep LONGEST_WAIT = new RaftStep(Kind.WAIT, 0, 0, RaftModelTest.LONGEST_WAIT_INDEX);
+
+    /** The peers elect a new leader, which sends the server a snapshot with two new entries in a single chunk. */
+    private static final RaftStep WHOLE_SNAPSHOT = new RaftStep(Kind.INSTALL_SNAPSHOT, 0, 4, 2);
+
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
     private final List<Kind> kinds;
 
@@ -146,11 +151,11 @@ public enum RaftTestProfile {
     /** Steps that usually make the server a leader with some entries. With single random steps, this would be rare. */
     private void addElection(List<RaftStep> steps, SimRandom random) {
         int laggingPeer = random.nextInt(2);
-        steps.add(new RaftStep(Kind.WAIT, 0, 0, RaftModelTest.LONGEST_WAIT_INDEX));
+        steps.add(LONGEST_WAIT);
         steps.add(drawStep(Kind.ALL_REPLY, random));
-        for (int i = random.nextInt(4); i > 0 && hasEntries(); i--) {
+        for (int i = random.nextInt(hasSnapshots() ? 6 : 4); i > 0 && hasEntries(); i--) {
             steps.add(drawStep(Kind.PROPOSE, random));
-            steps.add(new RaftStep(Kind.ALL_REPLY, laggingPeer, 1, 0));
+            steps.add(replyFromAllExcept(laggingPeer));
         }
         if (hasSnapshots() && random.nextBoolean()) {
             steps.add(drawStep(Kind.COMPACT, random));
@@ -158,7 +163,36 @@ public enum RaftTestProfile {
             for (int i = random.nextInt(5); i > 0; i--) {
                 steps.add(new RaftStep(Kind.REPLY, laggingPeer, random.nextInt(CHOICES), random.nextInt(CHOICES)));
             }
+            if (random.nextBoolean()) {
+                addInterruptedTransfer(steps, random, laggingPeer);
+            }
         }
+    }
+
+    /**
+     * The server loses its leadership while it sends a snapshot, and is elected again. The follower still has the
+     * chunks of the first transfer, and the server may still have state from its earlier term.
+     */
+    private static void addInterruptedTransfer(List<RaftStep> steps, SimRandom random, int laggingPeer) {
+        for (int i = random.nextInt(5); i > 0; i--) {
+            steps.add(replyToLatestRequest(laggingPeer));
+        }
+        if (random.nextBoolean()) {
+            steps.add(drawStep(Kind.PROPOSE, random));
+            steps.add(replyFromAllExcept(laggingPeer));
+            steps.add(drawStep(Kind.COMPACT, random));
+        }
+        steps.add(random.nextBoolean() ? drawStep(Kind.REQUEST_VOTE, random) : WHOLE_SNAPSHOT);
+        steps.add(LONGEST_WAIT);
+        steps.add(replyFromAllExcept(laggingPeer));
+    }
+
+    private static RaftStep replyFromAllExcept(int peer) {
+        return new RaftStep(Kind.ALL_REPLY, peer, 1, 0);
+    }
+
+    private static RaftStep replyToLatestRequest(int peer) {
+        return new RaftStep(Kind.REPLY, peer, 4, 1);
     }
 
     private static RaftStep drawStep(Kind kind, SimRandom random) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks that the results of {@code readIndex} on the server under test, {@code n1}, follow rules 1 to 4 of step 2D. It
@@ -42,6 +43,7 @@ final class ReadJudge implements Observer {
         private final Set<String> confirmedBy = new HashSet<>();
         private ReadIndex result;
         private RaftStatus statusAtResult;
+        private Optional<Supplier<Read>> followUp = Optional.empty();
 
         private Read(int number, long arrivedMicros, ServerState stateAtArrival, long requestsSentBeforeArrival) {
             this.number = number;
@@ -58,6 +60,11 @@ final class ReadJudge implements Observer {
             }
             result = newResult;
             statusAtResult = status;
+        }
+
+        /** The read that arrives in the callback of this one, if there is one. Call this once, in that callback. */
+        Optional<Read> startFollowUp() {
+            return followUp.filter(unused -> result instanceof ReadIndex.Ready).map(Supplier::get);
         }
     }
 
@@ -85,6 +92,13 @@ final class ReadJudge implements Observer {
     Read recordArrival() {
         Read read = new Read(++readCount, simulation.nowMicros(), raftJudge.state(), sendOrder.size());
         pending.add(read);
+        return read;
+    }
+
+    /** Records that a read has arrived. If it gets a read index, the next read arrives in its callback. */
+    Read recordArrivalWithFollowUp() {
+        Read read = recordArrival();
+        read.followUp = Optional.of(this::recordArrival);
         return read;
     }
 
@@ -237,6 +251,7 @@ final class ReadJudge implements Observer {
      */
     String unansweredReadMessage() {
         return "n1 must return a read index for read " + pending.get(0).number
-                + ", because it is the leader and all other servers reply to all requests";
+                + ", because it is the leader and "
+                + (majority == 1 ? "the only server" : "all other servers reply to all requests");
     }
 }

@@ -40,7 +40,7 @@ final class ServiceJudge {
     static final long TIMEOUT_TOLERANCE = 1_000 * MILLI;
 
     /** The applied commands in the log may take up to this many times {@code compactAfterBytes}. */
-    private static final long MAX_LOG_RATIO = 8;
+    static final long MAX_LOG_RATIO = 8;
 
     private final Simulation simulation;
     private final ServiceSpecification specification;

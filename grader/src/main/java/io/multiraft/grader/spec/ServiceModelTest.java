@@ -46,6 +46,10 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
 
     private static final int MAX_STEPS = 30;
     private static final int MAX_COMMAND_BYTES = 2_000;
+
+    /** A value of {@code compactAfterBytes} that a single command can reach. */
+    private static final int SMALL_LOG_BYTES = 20;
+
     private static final KvLimits LIMITS = new KvLimits(4, 24);
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
@@ -113,7 +117,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                         MAX_COMMAND_BYTES,
                         false),
                 Duration.ofSeconds(SimRandom.of(seed, 0x54494D45).chancePermille(250) ? 5 : 2),
-                random.nextBoolean() ? 20 : 100_000);
+                random.nextBoolean() ? SMALL_LOG_BYTES : 100_000);
         ServiceSpecification specification = new ServiceSpecification(LIMITS, profile.hasScopes());
         this.group = new ScriptedRaftGroup(specification, RaftHarness.address(3));
         boolean failsReadsFirst = random.nextBoolean();
@@ -514,12 +518,42 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
             apply(member, 1_000);
         }
         if (profile.hasDuplicates()) {
-            for (Client client : clients) {
-                repeat(leader, client, 0);
-                repeat(leader, client, 1);
-            }
-            commit(1_000, 1_000);
+            repeatLatestCommands(leader);
+        }
+        if (profile.hasScopes()) {
+            mergeAllScopes(leader);
+            repeatLatestCommands(leader);
+        }
+        if (profile.hasSnapshots() && options.compactAfterBytes() == SMALL_LOG_BYTES) {
+            fillLogWithDuplicates(leader);
         }
         waitFor(options.requestTimeout().toMillis() + ServiceJudge.TIMEOUT_TOLERANCE / MILLI + 1);
+    }
+
+    private void repeatLatestCommands(GroupMember leader) {
+        for (Client client : clients) {
+            repeat(leader, client, 0);
+            repeat(leader, client, 1);
+        }
+        commit(1_000, 1_000);
+    }
+
+    /** 2B 9: each scope gets the sessions of the next one. They replace older sessions that were used just before. */
+    private void mergeAllScopes(GroupMember leader) {
+        int count = ScopedStore.SCOPES.size();
+        for (int scope = 0; scope < count; scope++) {
+            send(leader, internalCommand(ScopedStore.changeCommand(Change.COPY_SESSIONS, (scope + 1) % count, scope)));
+        }
+    }
+
+    /** 2C 3: duplicates are not executed, but they take up space in the log like all other entries. */
+    private void fillLogWithDuplicates(GroupMember leader) {
+        Client client = clients.get(0);
+        client.lastSequence++;
+        send(leader, request(client, command(Operation.PUT, keys.get(0), ".".repeat(LIMITS.maxValueBytes())), 0));
+        for (int copy = 0; copy < ServiceJudge.MAX_LOG_RATIO; copy++) {
+            repeat(leader, client, 0);
+        }
+        commit(1_000, 1_000);
     }
 }

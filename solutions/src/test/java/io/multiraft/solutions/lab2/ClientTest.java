@@ -244,7 +244,7 @@ class ClientTest {
     @Test
     void theReasonForGivingUpContainsTheErrorCode() {
         KvClientOptions shortDeadline =
-                new KvClientOptions(Duration.ofMillis(600), Duration.ofSeconds(1), Duration.ofMillis(100));
+                new KvClientOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMillis(100));
         KvClient clientWithShortDeadline = new ClientFactory().create(SERVERS, shortDeadline);
         clientWithShortDeadline.start(context, new NoServices());
         clientWithShortDeadline.execute(command(Operation.PUT), results::add);

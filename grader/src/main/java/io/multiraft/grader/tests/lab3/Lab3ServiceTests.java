@@ -126,6 +126,7 @@ final class Lab3ServiceTests {
                 ConfigCommands.join(Map.of(3L, List.of(new Address("x:1"), new Address("x:1")))));
         invalidCommands.put("joins a group with an empty address", join(group(3, "x:1", "")));
         invalidCommands.put("joins a group with a blank address", join(group(3, "x:1", " ")));
+        invalidCommands.put("joins a group whose address is the Unicode space U+2003", join(group(3, "\u2003")));
         invalidCommands.put(
                 "joins a group with an address that is too long",
                 join(group(3, "x".repeat(Config.MAX_ADDRESS_LENGTH + 1))));
@@ -202,6 +203,10 @@ final class Lab3ServiceTests {
                 Property.PROTOCOL,
                 "A configuration of exactly " + Config.MAX_ENCODED_BYTES + " bytes is not too long, but the reply was "
                         + longest.getError() + " with the reason \"" + longest.getMessage() + "\"");
+        expectRefused(
+                cluster,
+                server.execute(ConfigCommands.move(0, LARGE_GID)),
+                "A Move that adds an owner to a configuration of the maximum size");
     }
 
     /** A Join without rebalancing that makes the version after {@code latest} exactly {@code bytes} long. */
