@@ -432,7 +432,10 @@ final class ClientJudge implements Observer {
                     !gaveUp.reason().isBlank(),
                     Property.LIVENESS,
                     () -> "c1 gives up " + command.name() + " without a reason");
-            String required = cluster.requiredReason(command.command(), command.submittedMicros());
+            // an attempt that began before the bucket lost its group must have time to end
+            long sinceMicros =
+                    command.attempts().isEmpty() ? command.submittedMicros() : nowMicros - 2 * attemptTimeout;
+            String required = cluster.requiredReason(command.command(), sinceMicros);
             Violation.unless(
                     isRetryUseless || gaveUp.reason().contains(required),
                     Property.LIVENESS,

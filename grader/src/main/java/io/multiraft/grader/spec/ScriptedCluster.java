@@ -38,7 +38,7 @@ interface ScriptedCluster {
 
     /**
      * The text that the client's reason for giving up {@code command} must contain; empty if any reason is permitted.
-     * The command was submitted at {@code micros}.
+     * Only what the client has known since {@code micros} can be required.
      */
     String requiredReason(KvCommand command, long micros);
 

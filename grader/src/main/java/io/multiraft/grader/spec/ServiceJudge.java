@@ -164,8 +164,8 @@ final class ServiceJudge {
             Violation.unless(
                     size > limit && tooLarge.limitBytes() == limit,
                     Property.SIZE_BUDGET,
-                    () -> "The outcome of " + request.text() + " is " + outcome + ", but the command has " + size
-                            + " bytes, and maxCommandBytes is " + limit);
+                    () -> "The outcome of " + request.text() + " is " + describe(request, outcome)
+                            + ", but the command has " + size + " bytes, and maxCommandBytes is " + limit);
         } else {
             judgeResult(request, outcome);
         }
@@ -274,8 +274,11 @@ final class ServiceJudge {
                             .map(hint -> " with the hint " + hint)
                             .orElse(" without a hint");
         }
+        if (outcome instanceof Outcome.TooLarge tooLarge) {
+            return "TooLarge with the limit " + tooLarge.limitBytes();
+        }
         if (!(outcome instanceof Outcome.Replied replied)) {
-            return outcome.toString();
+            return outcome.getClass().getSimpleName();
         }
         KvReply reply = reply(request, replied);
         boolean hasValue =

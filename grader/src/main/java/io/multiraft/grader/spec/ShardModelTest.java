@@ -60,6 +60,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** Position in {@link #WAITS} of a wait that is long enough for a leader to poll for the next configuration. */
     static final int POLL_WAIT_INDEX = 3;
 
+    /** Position in {@link #WAITS} of a wait that is long enough for a leader to repeat a request without a reply. */
+    static final int RETRY_WAIT_INDEX = 6;
+
     /** How soon all groups must serve all of their buckets after the last fault. */
     private static final long SETTLE_TIMEOUT = 15 * SECOND;
 

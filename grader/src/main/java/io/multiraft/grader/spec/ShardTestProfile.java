@@ -169,7 +169,8 @@ public enum ShardTestProfile {
     /** A bucket moves to group 2, and comes back in several chunks. Meanwhile, clients use it. */
     private void addRoundTrip(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int bucket = random.nextInt(CHOICES);
-        if (hasDeletion()) {
+        boolean hasLateChunk = random.nextBoolean();
+        if (hasDeletion() || hasLateChunk) {
             addJoins(steps, random);
         }
         for (int groupIndex = 1; groupIndex >= 0; groupIndex--) {
@@ -182,6 +183,9 @@ public enum ShardTestProfile {
                 steps.add(new ScriptedStep<>(ShardStep.PULL, 0, 0, 5));
             }
         }
+        if (hasLateChunk) {
+            addLateFirstChunk(steps);
+        }
         int maxRecords = random.nextBoolean() ? 1 : 3;
         for (int i = random.nextInt(3); i >= 0; i--) {
             steps.add(new ScriptedStep<>(ShardStep.REPLY_TO_ALL, 3, 0, maxRecords - 1)); // one reply
@@ -192,6 +196,16 @@ public enum ShardTestProfile {
                 steps.add(new ScriptedStep<>(ShardStep.DELETE, 0, request, 1));
             }
         }
+    }
+
+    /** The first chunk from group 2 is so late that it is requested again. It arrives after the second chunk. */
+    private static void addLateFirstChunk(List<ScriptedStep<ShardStep>> steps) {
+        ScriptedStep<ShardStep> replyWithOneRecord = new ScriptedStep<>(ShardStep.REPLY, 0, 1, 3);
+        steps.add(new ScriptedStep<>(ShardStep.REPLY, 0, 1, 0)); // this reply is late
+        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.RETRY_WAIT_INDEX));
+        steps.addAll(List.of(replyWithOneRecord, replyWithOneRecord));
+        steps.add(new ScriptedStep<>(ShardStep.DELIVER_LATE_REPLY, 0, 0, 0));
+        steps.add(new ScriptedStep<>(ShardStep.REPLY, 0, 1, 2)); // usually the last chunk
     }
 
     /**

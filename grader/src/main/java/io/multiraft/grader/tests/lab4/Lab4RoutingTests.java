@@ -276,8 +276,9 @@ final class Lab4RoutingTests {
         StoreClient client = cluster.client();
         cluster.write(client, cluster.keyOf(cluster.bucketsOf(1).get(0)), 0);
         expectBackoff(cluster, client, cluster.bucketsOf(2).get(0), "which rejects the command");
+        // The client's command and the queries of group 2 reach their deadline of 10 s. The group must query again.
+        cluster.runMillis(11_000);
         cluster.reconnectToConfigServers(2);
-        cluster.runMillis(11_000); // after this time, the client has a result, because its deadline is 10 s
         cluster.writeToAllBuckets(client);
         cluster.group(1).crashAll();
         expectBackoff(cluster, client, cluster.bucketsOf(1).get(0), "which is down");
