@@ -19,8 +19,9 @@ public final class Csv {
      */
     private static String cell(String text) {
         boolean formula = text.matches("(?s)[=+\\-@\\t\\r].*") && !text.matches("-?\\d+(\\.\\d+)?");
-        // in many countries, spreadsheets begin a new cell after a semicolon
-        String safe = (formula ? "'" + text : text).replaceAll(";(?=\"*+[=+\\-@])", ";'");
+        // A spreadsheet that expects semicolons or tabs as separators begins a new cell after them. It then does not
+        // recognize the quotes around this cell, so it also begins one after a line break.
+        String safe = (formula ? "'" + text : text).replaceAll("[;\\t\\r\\n](?=\"*+[=+\\-@])", "$0'");
         return safe.matches("(?s).*[\",\\r\\n].*") ? '"' + safe.replace("\"", "\"\"") + '"' : safe;
     }
 }

@@ -102,4 +102,9 @@ class GradeTableTest {
     void aFormulaAfterASemicolonIsEscaped() {
         assertThat(Csv.line(List.of("a;=1+1; b"))).isEqualTo("a;'=1+1; b\r\n");
     }
+
+    @Test
+    void aFormulaAfterALineBreakIsEscaped() {
+        assertThat(Csv.line(List.of("a\n=1+1\r@b\nc"))).isEqualTo("\"a\n'=1+1\r'@b\nc\"\r\n");
+    }
 }
