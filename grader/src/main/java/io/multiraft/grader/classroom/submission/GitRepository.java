@@ -9,6 +9,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class GitRepository {
     private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable");
+    private static final long MAX_REF_BYTES = 10_000_000;
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
@@ -38,10 +40,17 @@ final class GitRepository {
     private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
     /** Overrides {@code .gitattributes}, which can change or hide the committed files, and make Git start GnuPG. */
-    private static final String ATTRIBUTES = "* -export-subst -export-ignore -ident\n";
+    private static final String ATTRIBUTES =
+            "* -export-subst -export-ignore -ident -text -filter !working-tree-encoding\n";
 
     /** A few bytes of a pack can describe a file of many gigabytes, which Git would create in memory. */
     private static final String MAX_ALLOCATION = "256m";
+
+    /**
+     * Limits the sum of all allocations, in KiB, if the operating system supports it. In contrast to {@code ulimit -v},
+     * it does not count the packs that Git maps into memory, so a repository may have a large history.
+     */
+    private static final String WITH_MEMORY_LIMIT = "ulimit -c 0; ulimit -d 500000; exec \"$@\"";
 
     private GitRepository() {}
 
@@ -71,7 +80,7 @@ final class GitRepository {
             } finally {
                 MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the last commit of the Git repository cannot be read");
         }
@@ -94,9 +103,17 @@ final class GitRepository {
         return Files.isSymbolicLink(path) || !(Files.isRegularFile(path) || Files.isDirectory(path));
     }
 
-    private static void copyBranches(Path repository, Path target) throws IOException {
+    private static void copyBranches(Path repository, Path target) throws IOException, RejectedSubmissionException {
+        long bytes = 0;
         for (String name : REF_PATHS) {
             for (Path file : FileAccess.filesIn(repository.resolve(name))) {
+                bytes += Math.min(Files.size(file), MAX_REF_BYTES + 1); // the size of a sparse file could overflow
+                if (bytes > MAX_REF_BYTES) {
+                    throw new RejectedSubmissionException(
+                            Reason.UNREADABLE,
+                            "the list of branches and tags of the Git repository is larger than "
+                                    + MAX_REF_BYTES / 1_000_000 + " MB");
+                }
                 Path copy = target.resolve(repository.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
@@ -122,8 +139,9 @@ final class GitRepository {
 
     private static void readArchive(Path gitDir, Path objects, SourceFiles sources, Duration timeLimit)
             throws IOException, RejectedSubmissionException {
-        ProcessBuilder builder =
-                new ProcessBuilder("git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD");
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", WITH_MEMORY_LIMIT, "sh");
+        builder.command()
+                .addAll(List.of("git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD"));
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         builder.environment()
@@ -145,7 +163,7 @@ final class GitRepository {
             ArchiveReader.readTar(archive, sources, System.nanoTime() + timeLimit.toNanos());
             archive.transferTo(OutputStream.nullOutputStream());
             if (git.onExit().join().exitValue() != 0) {
-                throw new IOException("Git has failed or reached the time limit, so files may be missing");
+                throw new IOException("Git has failed or reached a limit, so files may be missing");
             }
         } finally {
             git.destroyForcibly();
