@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Enumeration;
+import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -19,20 +20,23 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.CompressorException;
 import org.apache.commons.compress.compressors.CompressorStreamFactory;
 
-/** Reads the source files in an archive. Nothing is unpacked to the disk, and links are not followed. */
+/**
+ * Reads the source files in an archive. Nothing is unpacked to the disk, and links are not followed. An archive that a
+ * student has created must be read through {@link ArchiveProcess}, which limits the memory.
+ */
 final class ArchiveReader {
     private static final int MAX_ENTRIES = 200_000;
     private static final long MAX_UNPACKED_BYTES = 1_000_000_000;
     private static final int TAR_MAGIC_OFFSET = 257;
 
-    /** Memory limit for decompression. Without it, the header of an archive could demand gigabytes. */
-    private static final int MAX_MEMORY_KIB = 100_000;
+    /** The library knows many more formats. They are rarely used, and some have no limit on their memory. */
+    private static final Set<String> COMPRESSIONS = Set.of(CompressorStreamFactory.GZIP, CompressorStreamFactory.BZIP2);
 
     /** Limit for the headers of a tar entry, including its name, because they are kept in memory. */
     private static final long MAX_HEADER_BYTES = 1_000_000;
 
     /** Entries can share their data or headers, so without a limit, reading even a small archive could take hours. */
-    private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
+    static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
     private ArchiveReader() {}
 
@@ -58,7 +62,8 @@ final class ArchiveReader {
             } else {
                 readTar(file, sources, deadlineNanos);
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            // libraries throw many exceptions for archives that were damaged on purpose
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
                     "the archive " + archive.getFileName() + " is damaged, or it unpacks to more than "
@@ -121,7 +126,10 @@ final class ArchiveReader {
 
     private static InputStream decompressed(InputStream stream) {
         try {
-            return new CompressorStreamFactory(true, MAX_MEMORY_KIB).createCompressorInputStream(stream);
+            String format = CompressorStreamFactory.detect(stream);
+            return COMPRESSIONS.contains(format)
+                    ? new CompressorStreamFactory(true).createCompressorInputStream(format, stream)
+                    : stream;
         } catch (CompressorException e) {
             return stream; // it is not compressed, or in an unknown format
         }
@@ -139,7 +147,13 @@ final class ArchiveReader {
         if (entries > MAX_ENTRIES) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the archive contains more than " + MAX_ENTRIES + " files and folders");
-        } else if (System.nanoTime() - deadlineNanos > 0) {
+        }
+        checkDeadline(deadlineNanos);
+    }
+
+    /** Rejects the archive if {@code deadlineNanos} has passed. */
+    static void checkDeadline(long deadlineNanos) throws RejectedSubmissionException {
+        if (System.nanoTime() - deadlineNanos > 0) {
             throw new RejectedSubmissionException(Reason.UNREADABLE, "reading the archive takes too long");
         }
     }

@@ -5,6 +5,7 @@ import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reas
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Reads the source files of a submission: a folder, an archive, or a Git repository without a working tree. */
 final class SubmissionReader {
@@ -28,7 +30,7 @@ final class SubmissionReader {
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
         } else if (Files.isRegularFile(path)) {
-            ArchiveReader.read(path, sources);
+            ArchiveProcess.read(path, sources);
         } else { // reading a named pipe would block forever
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a special file");
         }
@@ -47,13 +49,19 @@ final class SubmissionReader {
                     sources.add(folder.relativize(file).toString(), stream);
                 }
             }
+        } catch (FileSystemException e) {
+            // for example, a path is too long for the operating system; e.getMessage() contains paths of this machine
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE,
+                    "a file or folder of the submission cannot be opened: "
+                            + Objects.requireNonNullElse(e.getReason(), e.getClass().getSimpleName()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         if (sources.isEmpty() && !content.repositories.isEmpty()) {
             GitRepository.readLastCommit(content.repositories.get(0), sources);
         } else if (sources.isEmpty() && content.archives.size() == 1) {
-            ArchiveReader.read(content.archives.get(0), sources);
+            ArchiveProcess.read(content.archives.get(0), sources);
         } else if (sources.isEmpty() && content.archives.size() > 1) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the submission consists of several archives; hand in only one");
