@@ -20,8 +20,10 @@ import java.util.stream.Stream;
  * @param packageName package of the lab, for example {@code io.multiraft.lab1}
  */
 public record SourceTree(String name, Path root, String packageName) {
+    /** Maximum total size of the source files of one lab. */
+    public static final long MAX_BYTES = 4 << 20;
+
     static final String REFERENCE_PACKAGES = "io.multiraft.solutions.";
-    private static final long MAX_BYTES = 4 << 20;
 
     /**
      * Returns the sources of {@code layer} in {@code implementation}.

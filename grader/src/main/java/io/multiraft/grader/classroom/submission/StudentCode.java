@@ -5,6 +5,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.publish.GivenFiles;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         } catch (UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            // libraries throw many exceptions for archives that were damaged on purpose
+            // a submission that was damaged on purpose must not end the grading of the others
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission cannot be read: " + e);
         }
     }
@@ -61,9 +62,10 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         for (Layer layer : Layer.values()) {
             if (layer.lab().compareTo(lab) <= 0) {
                 copyPackage(submitted, layer, code);
+                requireSmallPackage(code, layer);
             }
         }
-        if (code.keySet().stream().noneMatch(path -> path.contains("/" + lab + "/"))) {
+        if (code.keySet().stream().noneMatch(path -> path.startsWith(standardFolder(Layer.firstOf(lab))))) {
             throw new RejectedSubmissionException(
                     Reason.MISSING_FILES,
                     "the submission contains no file of the package io.multiraft." + lab + ", in which you write "
@@ -71,6 +73,26 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         }
         requireValidNames(code);
         return new StudentCode(code, GivenFiles.changedIn(submitted, home));
+    }
+
+    /** Checks the size before the code is stored, so that no later command has to process a larger package. */
+    private static void requireSmallPackage(SortedMap<String, byte[]> code, Layer layer)
+            throws RejectedSubmissionException {
+        long bytes = code.entrySet().stream()
+                .filter(file -> file.getKey().startsWith(standardFolder(layer)))
+                .mapToLong(file -> file.getValue().length)
+                .sum();
+        if (bytes > SourceTree.MAX_BYTES) {
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE,
+                    "there is too much source code: at most " + (SourceTree.MAX_BYTES >> 20)
+                            + " MB are allowed in the package io.multiraft." + layer.lab());
+        }
+    }
+
+    /** The folder, with a slash at the end, that contains the package of {@code layer} in a student's repository. */
+    private static String standardFolder(Layer layer) {
+        return layer.module() + "/" + SOURCE_FOLDER + "io/multiraft/" + layer.lab() + "/";
     }
 
     /** Checks that the files can be written to a folder. */
@@ -93,7 +115,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     private static void copyPackage(SortedMap<String, byte[]> submitted, Layer layer, SortedMap<String, byte[]> code)
             throws RejectedSubmissionException {
         TreeSet<String> folders = packageFolders(submitted, layer.lab());
-        String standardFolder = layer.module() + "/" + SOURCE_FOLDER + "io/multiraft/" + layer.lab() + "/";
+        String standardFolder = standardFolder(layer);
         List<String> standardFolders = folders.stream()
                 .filter(folder -> folder.endsWith(standardFolder))
                 .toList();

@@ -41,7 +41,8 @@ public record Submission(String name, Path path) {
         if (!Files.isDirectory(folder)) {
             throw new IllegalArgumentException("there is no folder " + folder);
         }
-        if (Files.isDirectory(folder.resolve(Layer.RAFT.module()))) {
+        // the folder alone proves nothing, because a student can give a submission any name
+        if (Files.isDirectory(folder.resolve(Layer.RAFT.module())) && Files.isRegularFile(folder.resolve("pom.xml"))) {
             throw new IllegalArgumentException(
                     folder + " is a single repository; name the folder that contains all submissions");
         }

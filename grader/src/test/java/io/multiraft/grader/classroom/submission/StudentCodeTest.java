@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -309,7 +311,66 @@ class StudentCodeTest {
     @Test
     void aSingleRepositoryIsNotAcceptedAsTheSubmissionsFolder() throws IOException {
         write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve("pom.xml"), "");
         assertThatThrownBy(() -> Submission.in(submissions)).hasMessageContaining("is a single repository");
+    }
+
+    @Test
+    void aSubmissionCanHaveTheNameOfAModule() throws IOException {
+        write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        write(submissions.resolve("bob/MyRaft.java"), SOURCE);
+        assertThat(Submission.in(submissions)).extracting(Submission::name).containsExactly("bob", "lab1-raft");
+    }
+
+    @Test
+    void onlyThePackageOfTheGradedLabIsRequired() throws Exception {
+        write(submissions.resolve("eve/lab2/X.java"), "package io.multiraft.lab1.lab2; class X {}");
+        write(submissions.resolve("ian/X.java"), "package io.multiraft.lab2; class X {}");
+        List<Submission> all = Submission.in(submissions);
+        assertThatThrownBy(() -> StudentCode.read(all.get(0), "lab2", folder.resolve("home")))
+                .hasMessageContaining("no file of the package io.multiraft.lab2");
+        assertThat(StudentCode.read(all.get(1), "lab2", folder.resolve("home")).files())
+                .hasSize(1);
+    }
+
+    @Test
+    void aPackageThatIsTooLargeToBeGradedIsRejected() throws IOException {
+        for (String name : List.of("A", "B", "C")) {
+            write(submissions.resolve("eve/" + name + ".java"), SOURCE + " ".repeat(1_500_000));
+        }
+        assertRejected(Reason.UNREADABLE, "at most 4 MB are allowed in the package io.multiraft.lab1");
+    }
+
+    @Test
+    void aForgedNumberOfZipEntriesCannotFillTheMemory() throws IOException {
+        ByteBuffer zip = ByteBuffer.allocate(102).order(ByteOrder.LITTLE_ENDIAN);
+        long entries = 100_000_000;
+        zip.putInt(0, 0x04034b50);
+        zip.putInt(4, 0x06064b50).putLong(8, 44).putLong(28, entries).putLong(36, entries); // ZIP64 end record
+        zip.putInt(60, 0x07064b50).putLong(68, 4).putInt(76, 1); // its locator
+        zip.putInt(80, 0x06054b50).putInt(88, -1); // end record, which refers to the number above
+        Files.write(submissions.resolve("eve.zip"), zip.array());
+        assertThatThrownBy(this::read).isInstanceOf(RejectedSubmissionException.class);
+    }
+
+    @Test
+    void aGitRepositoryWithHugeRefsIsRejected() throws Exception {
+        Files.write(createRepository("eve").resolve("refs/large"), new byte[10_000_001]);
+        assertRejected(Reason.UNREADABLE, "branches and tags");
+    }
+
+    @Test
+    void theAttributesOfAGitRepositoryDoNotChangeTheEncoding() throws Exception {
+        String source = "class B { int b = 1 + 1; }\n";
+        write(folder.resolve("work of eve/B.java"), source);
+        Path repository = createRepository("eve");
+        Path work = folder.resolve("work of eve");
+        write(work.resolve(".gitattributes"), "B.java text eol=crlf working-tree-encoding=UTF-16LE");
+        Files.delete(work.resolve("B.java")); // so that Git does not convert it now
+        String gitDir = "--git-dir=" + repository;
+        git(work, gitDir, "add", ".gitattributes");
+        git(work, gitDir, "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "-q", "-m", "encoding");
+        assertThat(read().files()).containsEntry(USUAL_FOLDER + "B.java", source.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
