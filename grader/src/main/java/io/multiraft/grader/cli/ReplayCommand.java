@@ -117,7 +117,7 @@ final class ReplayCommand implements Callable<Integer> {
         out.println(
                 isWritten
                         ? "# page " + html.toAbsolutePath().toUri()
-                        : "# no page was written, because the run has no events");
+                        : "# no page was written, because the run has no events, is incomplete or is too long");
     }
 
     /**

@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
 public final class CodeUnderTest {
     private static final Pattern CLASSES = Pattern.compile("io\\.multiraft\\.(lab[1-4]|solutions)\\..*");
 
+    /** Makes the calls of an isolated submission, so its frame stands for the frames of that submission. */
+    private static final String ISOLATED_CALLER = "io.multiraft.grader.isolation.Endpoint";
+
     private static final int MAX_CALLERS = 3;
 
     private CodeUnderTest() {}
@@ -21,14 +24,18 @@ public final class CodeUnderTest {
                 .findFirst();
     }
 
-    /** Whether an exception comes from code under test or a library that it called, and not from the grader. */
+    /**
+     * Whether an exception comes from code under test or a library that it called, and not from the grader. The
+     * grader's own exceptions have a stack trace, whereas code under test can create them without one.
+     */
     public static boolean hasThrown(List<StackTraceElement> frames) {
-        return frames.stream()
-                .filter(frame -> CLASSES.matcher(frame.getClassName()).matches()
-                        || frame.getClassName().startsWith("io.multiraft.grader."))
-                .findFirst()
-                .filter(frame -> CLASSES.matcher(frame.getClassName()).matches())
-                .isPresent();
+        return frames.isEmpty()
+                || frames.stream()
+                        .map(StackTraceElement::getClassName)
+                        .filter(name -> CLASSES.matcher(name).matches() || name.startsWith("io.multiraft.grader."))
+                        .findFirst()
+                        .filter(name -> CLASSES.matcher(name).matches() || name.equals(ISOLATED_CALLER))
+                        .isPresent();
     }
 
     /** What was thrown, its place in the code under test, and the same for each cause. */

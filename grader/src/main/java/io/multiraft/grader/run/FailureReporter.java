@@ -87,6 +87,7 @@ final class FailureReporter {
         Path scheduleFile = input instanceof RunInput.Scheduled ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
         boolean traced = writeTrace(planned, input, trace);
+        boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Property property = shrunk.property();
         GradeReport.Failure failure = new GradeReport.Failure(
                 property,
@@ -94,7 +95,7 @@ final class FailureReporter {
                 shrunk.message(),
                 scheduleFile == null ? null : relativePath(scheduleFile),
                 traced ? relativePath(trace) : null,
-                traced ? relativePath(pageFileFor(trace)) : null,
+                hasPage ? relativePath(pageFileFor(trace)) : null,
                 replayCommand(test, seed, scheduleFile),
                 shrunk.run().micros() / 1e6,
                 shrunk.run().events(),
@@ -105,7 +106,7 @@ final class FailureReporter {
                         .orElseGet(() -> numbered(shrunk.run().transcript())),
                 hint(property, test, shrunk.message()),
                 test.handoutSection());
-        if (traced) {
+        if (hasPage) {
             writePage(trace, test, failure);
         }
         return failure;

@@ -8,9 +8,10 @@ import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.NodeFailure;
+import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.sim.TooManyEvents;
-import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
@@ -19,14 +20,11 @@ import io.multiraft.grader.timeline.TimelinePage;
 import io.multiraft.grader.timeline.TimelineRecorder;
 import io.multiraft.node.TodoException;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -120,9 +118,8 @@ final class TestRunner {
     }
 
     private RunOutcome executeTraced(RunRequest.TracedRun request) {
-        try (PrintStream trace =
-                new PrintStream(Files.newOutputStream(Path.of(request.traceFile())), false, StandardCharsets.UTF_8)) {
-            return executeTraced(request, trace, timeline -> writeTimeline(request, timeline));
+        try (TraceWriter trace = new TraceWriter(Files.newOutputStream(Path.of(request.traceFile())))) {
+            return executeTraced(request, trace::write, timeline -> writeTimeline(request, timeline));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -131,34 +128,21 @@ final class TestRunner {
     /** Does the same as {@link #execute}, but writes no files. */
     RunOutcome executeWithoutFiles(RunRequest request) {
         return request instanceof RunRequest.TracedRun traced
-                ? executeTraced(
-                        traced,
-                        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
-                        timeline -> {})
+                ? executeTraced(traced, line -> {}, timeline -> {})
                 : execute(request);
     }
 
-    private RunOutcome executeTraced(RunRequest.TracedRun request, PrintStream trace, Consumer<Timeline> onTimeline) {
+    private RunOutcome executeTraced(RunRequest.TracedRun request, RunRecorder trace, Consumer<Timeline> onTimeline) {
         GradingSession session = sessionFor(request.input());
-        TimelineRecorder recorder = new TimelineRecorder(each -> trace.println(traceLine(each)));
+        TimelineRecorder recorder = new TimelineRecorder(trace);
         session.recordTo(recorder);
         return OutputCapture.capture(session.metrics()::recordPrinted, () -> {
             TestResultListener result = launch(request, session);
-            onTimeline.accept(recorder.finish(result.thrown));
+            if (recorder.isComplete()) {
+                onTimeline.accept(recorder.finish(result.thrown));
+            }
             return outcome(request, session, result);
         });
-    }
-
-    /** One line of a trace; docs/simulation.md describes the columns. */
-    private static String traceLine(TraceRecord each) {
-        return String.format(
-                Locale.ROOT,
-                "%12.6f %7d %-8s %-16s %s",
-                each.timeMicros() / 1e6,
-                each.event(),
-                each.node(),
-                each.kind(),
-                each.detail());
     }
 
     private static void writeTimeline(RunRequest.TracedRun request, Timeline timeline) {
@@ -211,9 +195,7 @@ final class TestRunner {
     }
 
     private static RunOutcome outcome(GradingSession session, RunTotals totals, Throwable reported) {
-        Throwable thrown = reported instanceof NodeFailure && reported.getCause() instanceof TodoException
-                ? reported.getCause()
-                : reported;
+        Throwable thrown = unwrap(reported);
         Optional<ImplementationException> implementationError = implementationError(thrown);
         if (implementationError.isPresent()) {
             return crash(session, totals, implementationError.get().getMessage());
@@ -238,9 +220,17 @@ final class TestRunner {
         } else if (thrown instanceof VirtualMachineError) {
             return crash(session, totals, "the node's code threw " + thrown + location(thrown));
         } else if (CodeUnderTest.hasThrown(List.of(thrown.getStackTrace()))) {
-            return crash(session, totals, "the code under test threw " + thrown + location(thrown));
+            return crash(session, totals, "the code under test threw " + CodeUnderTest.describe(ThrowableSummary.of(thrown)));
         }
         return new RunOutcome.GraderError(totals, thrown + location(thrown));
+    }
+
+    /** The proxies of an isolated submission wrap the checked exceptions that it throws. */
+    private static Throwable unwrap(Throwable reported) {
+        boolean isWrapper = reported instanceof NodeFailure
+                ? reported.getCause() instanceof TodoException
+                : reported instanceof UndeclaredThrowableException && reported.getCause() != null;
+        return isWrapper ? reported.getCause() : reported;
     }
 
     private static RunOutcome crash(GradingSession session, RunTotals totals, String message) {

@@ -2,12 +2,17 @@
 package io.multiraft.grader.timeline;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.SizeLimit;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +25,12 @@ import java.util.regex.Pattern;
 /** Writes an HTML page that shows a {@link Timeline}. The page loads no other files. */
 public final class TimelinePage {
     /** Escapes everything that is not ASCII, so that any text can be written, even an unpaired surrogate. */
-    private static final ObjectMapper JSON =
-            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final ObjectMapper JSON = JsonMapper.builder(
+                    new JsonFactoryBuilder().characterEscapes(new TagEscapes()).build())
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build();
+
+    private static final int MAX_DATA_BYTES = 32 << 20;
 
     /** The modules of the script; each uses only those before it. */
     private static final List<String> MODULES = List.of(
@@ -30,6 +39,23 @@ public final class TimelinePage {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
 
     private TimelinePage() {}
+
+    /** Escapes {@code <}, because it could begin a tag. */
+    private static final class TagEscapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            int[] codes = standardAsciiEscapesForJSON();
+            codes['<'] = ESCAPE_STANDARD;
+            return codes;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int character) {
+            return null;
+        }
+    }
 
     /**
      * What the page says above the diagram. Fields that are null are not shown.
@@ -62,8 +88,18 @@ public final class TimelinePage {
         write(file, heading, embeddable(timeline));
     }
 
-    /** Writes a timeline to {@code file}, so that another process can make the page. */
+    /**
+     * Writes a timeline to {@code file}, so that another process can make the page. Writes nothing if the timeline is
+     * too large for a page.
+     */
     public static void writeData(Path file, Timeline timeline) {
+        try {
+            JSON.writeValue(new SizeLimit(MAX_DATA_BYTES).apply(OutputStream.nullOutputStream()), timeline);
+        } catch (SizeLimit.ExceededException e) {
+            return;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         FileAccess.write(file, embeddable(timeline));
     }
 
@@ -97,10 +133,10 @@ public final class TimelinePage {
                 .replaceAll(placeholder -> Matcher.quoteReplacement(content.get(placeholder.group(1))));
     }
 
-    /** JSON that can be embedded in an HTML page: {@code <} is escaped, because it could begin a tag. */
+    /** JSON that can be embedded in an HTML page. */
     private static String embeddable(Object value) {
         try {
-            return JSON.writeValueAsString(value).replace("<", "\\u003c");
+            return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

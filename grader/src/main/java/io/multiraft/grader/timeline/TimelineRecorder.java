@@ -16,8 +16,15 @@ import java.util.Optional;
  * one.
  */
 public final class TimelineRecorder implements RunRecorder {
+    /** Limits the memory for the timeline of a simulation, which grows with the length of its trace. */
+    private static final long MAX_TRACE_CHARS = 64 << 20;
+
+    /** What a line counts in addition to its texts: about the width of the other columns. */
+    private static final int CHARS_PER_LINE = 40;
+
     private final RunRecorder trace;
     private SimulationRecorder lastSimulation;
+    private long traceChars;
     private TraceRecord lastLine;
     private int simulationCount;
 
@@ -29,23 +36,32 @@ public final class TimelineRecorder implements RunRecorder {
     @Override
     public void onStart(Simulation simulation) {
         simulationCount++;
+        traceChars = 0;
         lastSimulation = new SimulationRecorder(simulation);
     }
 
     @Override
     public void record(TraceRecord line) {
         trace.record(line);
-        lastSimulation.record(line);
+        traceChars += CHARS_PER_LINE + line.kind().length() + line.detail().length();
+        if (isComplete()) {
+            lastSimulation.record(line);
+        }
         lastLine = line;
     }
 
     @Override
     public void onHandle(SimNode node, NodeEvent event, Message message) {
-        lastSimulation.onHandle(node, event, message);
+        if (isComplete()) {
+            lastSimulation.onHandle(node, event, message);
+        }
     }
 
     @Override
     public void onHandled(SimNode node, List<NodeEffect> effects) {
+        if (!isComplete()) {
+            return;
+        }
         lastSimulation.onHandled(node, effects);
         for (String change : lastSimulation.bucketChanges()) {
             trace.record(new TraceRecord(
@@ -55,21 +71,32 @@ public final class TimelineRecorder implements RunRecorder {
 
     @Override
     public void onSend(Message message) {
-        lastSimulation.onSend(message);
+        if (isComplete()) {
+            lastSimulation.onSend(message);
+        }
     }
 
     @Override
     public void onEnRoute(Message message, long arrivalMicros) {
-        lastSimulation.onEnRoute(message, arrivalMicros);
+        if (isComplete()) {
+            lastSimulation.onEnRoute(message, arrivalMicros);
+        }
     }
 
     @Override
     public void onReceivedByScript(Message message) {
-        lastSimulation.onReceivedByScript(message);
+        if (isComplete()) {
+            lastSimulation.onReceivedByScript(message);
+        }
+    }
+
+    /** Whether the whole simulation has been recorded. If it is too long, only its trace continues. */
+    public boolean isComplete() {
+        return traceChars <= MAX_TRACE_CHARS;
     }
 
     /**
-     * Returns what has been recorded.
+     * Returns what has been recorded. The recording must be {@linkplain #isComplete complete}.
      *
      * @param thrown what the run has thrown; empty if it has passed
      */

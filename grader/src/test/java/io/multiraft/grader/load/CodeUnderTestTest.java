@@ -36,6 +36,17 @@ class CodeUnderTestTest {
     }
 
     @Test
+    void anExceptionBelongsToTheGraderOnlyIfItsStackTraceSaysSo() {
+        StackTraceElement framework = frame("io.multiraft.node.port.NodeRuntime", "setTimer", 1);
+        StackTraceElement isolatedCaller = frame("io.multiraft.grader.isolation.Endpoint", "execute", 1);
+        StackTraceElement grader = frame("io.multiraft.grader.sim.Simulation", "run", 1);
+        assertThat(CodeUnderTest.hasThrown(List.of())).isTrue();
+        assertThat(CodeUnderTest.hasThrown(List.of(framework, isolatedCaller, grader)))
+                .isTrue();
+        assertThat(CodeUnderTest.hasThrown(List.of(grader, isolatedCaller))).isFalse();
+    }
+
+    @Test
     void recursiveCallsAreNamedOnce() {
         StackTraceElement recursive = frame("io.multiraft.lab1.RaftNode", "retry", 7);
         List<StackTraceElement> frames = List.of(
