@@ -270,7 +270,7 @@ public final class Grading {
                     planned.classes(),
                     seeds.of(planned.test().method(), slice.firstRun(), slice.endRunExclusive()));
             RunOutcome outcome =
-                    repeatedCrashes.outcomeIfSkipped(planned.test().step()).orElseGet(() -> workers.execute(request));
+                    repeatedCrashes.outcomeIfSkipped(planned.test()).orElseGet(() -> workers.execute(request));
             if (isolation.isEmpty() && planned.test().hasRandomRuns() && slice.firstRun() == 0 && outcome.hasPassed()) {
                 crossCheck.repeat(planned.test(), request, outcome);
             }
@@ -291,7 +291,7 @@ public final class Grading {
 
     private synchronized void completeSlice(Slice slice, RunOutcome outcome) {
         slice.tally().add(slice.firstRun(), outcome);
-        repeatedCrashes.add(slice.tally().test().step(), outcome);
+        repeatedCrashes.add(slice.tally().test(), outcome);
         runsDone += slice.endRunExclusive() - slice.firstRun();
         events += outcome.totals().events();
         if (outcome instanceof RunOutcome.Failure) {
@@ -325,7 +325,8 @@ public final class Grading {
      *
      * @param outcome the result of {@link #replay}
      * @param traceFile the file that was passed to {@link #replay}
-     * @return false if there is nothing to show, because the run could not be started or has ended the process
+     * @return false if there is nothing to show, because the run could not be started or has ended the process, or
+     *     if the run is too long for a page
      */
     public boolean writePage(Path page, TestCase test, RunOutcome outcome, Path traceFile, String replayCommand) {
         Path timeline = FailureReporter.timelineFileFor(traceFile);

@@ -16,23 +16,30 @@ import java.util.TreeMap;
 final class RepeatedCrashes {
     private static final int MAX_CRASHES = 2;
 
-    private final Map<String, Map<String, List<RunOutcome.FailedOutsideRun>>> crashesByStep = new HashMap<>();
+    /** Hidden tests are kept apart, because the message of a crash could describe them in the failure of a public test. */
+    private record Scope(String step, boolean hidden) {
+        static Scope of(TestCase test) {
+            return new Scope(test.step(), test.hidden());
+        }
+    }
 
-    /** Adds {@code outcome}, the outcome of a test of {@code step}, if the test crashed or blocked its process. */
-    synchronized void add(String step, RunOutcome outcome) {
+    private final Map<Scope, Map<String, List<RunOutcome.FailedOutsideRun>>> crashesByScope = new HashMap<>();
+
+    /** Adds {@code outcome}, the outcome of {@code test}, if the test crashed or blocked its process. */
+    synchronized void add(TestCase test, RunOutcome outcome) {
         if (outcome instanceof RunOutcome.FailedOutsideRun crash
                 && crash.totals().runs() == 0
-                && outcomeIfSkipped(step).isEmpty()) {
-            crashesByStep
-                    .computeIfAbsent(step, key -> new TreeMap<>())
+                && outcomeIfSkipped(test).isEmpty()) {
+            crashesByScope
+                    .computeIfAbsent(Scope.of(test), key -> new TreeMap<>())
                     .computeIfAbsent(crash.message(), key -> new ArrayList<>())
                     .add(crash);
         }
     }
 
-    /** The outcome of the remaining tests of {@code step}, which are skipped; empty if they are run. */
-    synchronized Optional<RunOutcome> outcomeIfSkipped(String step) {
-        return crashesByStep.getOrDefault(step, Map.of()).values().stream()
+    /** The outcome of {@code test} if it is skipped; empty if it is run. */
+    synchronized Optional<RunOutcome> outcomeIfSkipped(TestCase test) {
+        return crashesByScope.getOrDefault(Scope.of(test), Map.of()).values().stream()
                 .filter(crashes -> crashes.size() >= MAX_CRASHES)
                 .map(crashes -> crashes.get(0))
                 .<RunOutcome>map(crash -> new RunOutcome.FailedOutsideRun(
