@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.multiraft.config.Config;
+import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.kv.KvServer;
 import io.multiraft.node.Node;
@@ -19,10 +20,13 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ConcurrentModificationException;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -54,6 +58,17 @@ public final class LayerCompiler {
      * applies while it is printed.
      */
     private static final int MAX_UNWRITTEN_METHODS = 100;
+
+    /**
+     * Limits the total size of the compiled classes. Even small sources could otherwise fill the disk, because each
+     * class has its own copy of the constants that it uses.
+     */
+    private static final long MAX_CLASS_BYTES = 16 << 20;
+
+    private static final String TEMPORARY_PREFIX = "unfinished-";
+
+    /** Far longer than any compilation takes. */
+    private static final Duration MAX_TEMPORARY_AGE = Duration.ofHours(1);
 
     /** Compiles sources into an empty folder. */
     @FunctionalInterface
@@ -194,7 +209,8 @@ public final class LayerCompiler {
     /** Uses a temporary folder, because other processes may look for the same classes at the same time. */
     private void addToCache(Path target, ClassSource classes) throws IOException {
         Files.createDirectories(cache);
-        Path temporary = Files.createTempDirectory(cache, "unfinished-");
+        deleteAbandonedFolders();
+        Path temporary = Files.createTempDirectory(cache, TEMPORARY_PREFIX);
         try {
             classes.writeTo(temporary);
             Files.createFile(temporary.resolve(COMPLETE_MARKER));
@@ -208,6 +224,22 @@ public final class LayerCompiler {
         } finally {
             if (Files.exists(temporary)) {
                 MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        }
+    }
+
+    /** Deletes the temporary folders of processes that ended while they were compiling, for example at a time limit. */
+    private void deleteAbandonedFolders() throws IOException {
+        Instant oldestInUse = Instant.now().minus(MAX_TEMPORARY_AGE);
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(cache, TEMPORARY_PREFIX + "*")) {
+            for (Path folder : folders) {
+                try {
+                    if (Files.getLastModifiedTime(folder).toInstant().isBefore(oldestInUse)) {
+                        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+                    }
+                } catch (IOException e) {
+                    // another process has renamed or deleted the folder in the meantime
+                }
             }
         }
     }
@@ -235,14 +267,20 @@ public final class LayerCompiler {
                     "-cp",
                     classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
             StringWriter compilerOutput = new StringWriter();
+            SizeLimit limit = new SizeLimit(MAX_CLASS_BYTES);
             boolean compiled = compiler.getTask(
                             compilerOutput,
-                            files,
+                            new LimitedFileManager(files, limit),
                             diagnostics,
                             options,
                             null,
                             files.getJavaFileObjectsFromPaths(tree.files()))
                     .call();
+            if (limit.isExceeded()) {
+                throw new ImplementationException(
+                        ImplementationException.Kind.CODE,
+                        "the compiled classes are too large; at most " + (MAX_CLASS_BYTES >> 20) + " MB are allowed");
+            }
             if (!compiled) {
                 throw new ImplementationException(
                         ImplementationException.Kind.CODE, describe(tree, diagnostics, compilerOutput.toString()));
@@ -271,12 +309,16 @@ public final class LayerCompiler {
         }
     }
 
-    /** The errors as javac prints them, with paths relative to the repository of the sources. */
+    /**
+     * The errors in the format of javac, with paths relative to the repository of the sources. The lines after the first
+     * one of each error are indented, so that a quoted line of the source cannot pass for a line of the report.
+     */
     private static String describe(
             SourceTree tree, DiagnosticCollector<JavaFileObject> diagnostics, String compilerOutput) {
         List<String> errors = diagnostics.getDiagnostics().stream()
                 .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
                 .map(diagnostic -> diagnostic.toString().replace(tree.repository() + File.separator, ""))
+                .map(error -> error.lines().collect(Collectors.joining(System.lineSeparator() + "  | ")))
                 .toList();
         if (errors.isEmpty()) {
             String reason = compilerOutput

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,7 @@ public record SourceTree(String name, Path root, String packageName) {
     public static final long MAX_BYTES = 4 << 20;
 
     static final String REFERENCE_PACKAGES = "io.multiraft.solutions.";
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     /**
      * Returns the sources of {@code layer} in {@code implementation}.
@@ -76,7 +78,7 @@ public record SourceTree(String name, Path root, String packageName) {
      * All source files, sorted by path.
      *
      * @throws ImplementationException if there is a symbolic link, which could lead to code or files of other people,
-     *     or if the files are too large
+     *     if a name contains a control character, or if the files are too large
      */
     public List<Path> files() {
         if (!Files.isDirectory(folder())) {
@@ -90,6 +92,7 @@ public record SourceTree(String name, Path root, String packageName) {
                     .filter(path -> path.toString().endsWith(".java") && Files.isRegularFile(path))
                     .sorted()
                     .toList();
+            files.forEach(this::requirePrintableName);
             requireSmall(files);
             return files;
         } catch (IOException e) {
@@ -110,11 +113,26 @@ public record SourceTree(String name, Path root, String packageName) {
         }
     }
 
+    /** A line break in a name could forge lines of a report. */
+    private void requirePrintableName(Path file) {
+        if (CONTROL_CHARACTER.matcher(folder().relativize(file).toString()).find()) {
+            throw new ImplementationException(
+                    ImplementationException.Kind.CODE,
+                    "the path " + printable(file) + " contains a control character; rename the file or its folder");
+        }
+    }
+
+    private String printable(Path path) {
+        return CONTROL_CHARACTER
+                .matcher(repository().relativize(path).toString())
+                .replaceAll("?");
+    }
+
     private void requireNoLink(Path path) {
         if (Files.isSymbolicLink(path)) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
-                    repository().relativize(path) + " is a symbolic link; replace it by the file or folder itself");
+                    printable(path) + " is a symbolic link; replace it by the file or folder itself");
         }
     }
 

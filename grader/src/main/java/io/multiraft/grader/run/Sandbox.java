@@ -51,6 +51,8 @@ public final class Sandbox {
     private static final String COMPILER_LIMITS =
             "ulimit -c 0; ulimit -f 50000; ulimit -n 512; ulimit -t 60; exec \"$@\"";
 
+    private static final int CLEANUP_SECONDS = 2;
+
     /**
      * Starts all processes. Bubblewrap kills a process when the thread that started it ends, so this thread must live
      * as long as the grader.
@@ -241,6 +243,8 @@ public final class Sandbox {
             return Optional.of(Uninterruptibles.getUninterruptibly(result, limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             stop();
+            // lets the grading delete its temporary files before this process ends
+            Uninterruptibles.joinUninterruptibly(thread, CLEANUP_SECONDS, TimeUnit.SECONDS);
             return Optional.empty();
         } catch (ExecutionException e) {
             Throwables.throwIfUnchecked(e.getCause());

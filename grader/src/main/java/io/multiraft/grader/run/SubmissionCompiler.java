@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
 final class SubmissionCompiler implements LayerCompiler.Compilation {
     private static final int MAX_SECONDS = 300;
     private static final int MAX_ERROR_BYTES = 1 << 20;
-    private static final long MAX_CLASS_BYTES = 16 << 20;
     private static final List<String> OPTIONS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
@@ -69,23 +67,6 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
                     errors.isEmpty()
                             ? "the compiler needs too much time or memory for this code"
                             : errors.replace(target.toAbsolutePath() + File.separator, ""));
-        }
-        requireSmall(target);
-    }
-
-    /**
-     * Limits the total size of the compiled classes. Even small sources could otherwise fill the cache, because each
-     * class has its own copy of the constants that it uses.
-     */
-    private static void requireSmall(Path classes) {
-        long bytes = FileAccess.filesIn(classes).stream()
-                .mapToLong(file -> file.toFile().length())
-                .sum();
-        if (bytes > MAX_CLASS_BYTES) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
-                    "the compiled classes have " + (bytes >> 20) + " MB; at most " + (MAX_CLASS_BYTES >> 20)
-                            + " MB are allowed");
         }
     }
 

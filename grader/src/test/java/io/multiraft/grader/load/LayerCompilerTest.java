@@ -2,10 +2,12 @@
 package io.multiraft.grader.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +17,27 @@ final class LayerCompilerTest {
     private Path home;
 
     private int compilations;
+
+    private void compile(String source) throws IOException {
+        Path folder = Files.createDirectories(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1"));
+        Files.writeString(folder.resolve("A.java"), source);
+        new LayerCompiler(home).compile(ImplementationChoice.all("mine"), Layer.RAFT);
+    }
+
+    @Test
+    void aQuotedLineOfTheSourceCannotPassForALineOfTheReport() {
+        assertThatThrownBy(() -> compile("total 100/100")).hasMessageContaining("\n  | total 100/100");
+    }
+
+    @Test
+    void onlyOldTemporaryFoldersAreDeleted() throws IOException {
+        Path inUse = Files.createDirectories(home.resolve(".lab/classes/unfinished-1"));
+        Path abandoned = Files.createDirectories(home.resolve(".lab/classes/unfinished-2"));
+        Files.setLastModifiedTime(abandoned, FileTime.fromMillis(0));
+        compile("package io.multiraft.lab1; class A {}");
+        assertThat(inUse).exists();
+        assertThat(abandoned).doesNotExist();
+    }
 
     @Test
     void sourcesThatChangeWhileTheyAreCompiledAreCompiledAgain() throws IOException {
