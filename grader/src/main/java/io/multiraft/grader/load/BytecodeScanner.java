@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.base.Ascii;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,9 +44,14 @@ public final class BytecodeScanner {
             "java/lang/StackOverflowError",
             "java/lang/VirtualMachineError");
 
-    private final List<String> forbidden = new ArrayList<>();
-    private final List<String> nondeterministic = new ArrayList<>();
-    private final List<String> exits = new ArrayList<>();
+    /** Limits the findings of each kind. Small sources could otherwise fill the memory by repeating a long name. */
+    private static final int MAX_FINDINGS = 100;
+
+    private static final int MAX_USE_LENGTH = 400;
+
+    private final Set<String> forbidden = new LinkedHashSet<>();
+    private final Set<String> nondeterministic = new LinkedHashSet<>();
+    private final Set<String> exits = new LinkedHashSet<>();
     private final TypeHierarchy types;
 
     private BytecodeScanner(TypeHierarchy types) {
@@ -52,7 +59,7 @@ public final class BytecodeScanner {
     }
 
     /**
-     * All findings, without duplicates.
+     * The first {@value #MAX_FINDINGS} findings of each kind, without duplicates.
      *
      * @param forbidden uses that could affect the machine, other tests or the grading, each with advice on what to use
      *     instead; such code must not be run
@@ -66,8 +73,13 @@ public final class BytecodeScanner {
         public Optional<String> reasonNotRun() {
             return forbidden.stream()
                     .findFirst()
-                    .map(first -> "the code was not run: " + first
-                            + (forbidden.size() == 1 ? "" : " (and " + (forbidden.size() - 1) + " more)"));
+                    .map(first -> "the code was not run: " + first + describeOthers(forbidden));
+        }
+
+        /** Says how many findings follow the first one, in the form {@code " (and 2 more)"}; empty if none do. */
+        public static String describeOthers(List<String> findings) {
+            String atLeast = findings.size() >= MAX_FINDINGS ? "at least " : "";
+            return findings.size() <= 1 ? "" : " (and " + atLeast + (findings.size() - 1) + " more)";
         }
 
         /**
@@ -113,16 +125,19 @@ public final class BytecodeScanner {
         TypeHierarchy types = new TypeHierarchy(classes);
         BytecodeScanner scanner = new BytecodeScanner(types);
         classes.forEach(scanner::scanClass);
-        StaticFieldScanner.scan(types, classes).forEach(each -> scanner.report(Restriction.STATIC_STATE, each));
-        return new Findings(distinct(scanner.forbidden), distinct(scanner.nondeterministic), distinct(scanner.exits));
-    }
-
-    private static List<String> distinct(List<String> lines) {
-        return lines.stream().distinct().toList();
+        StaticFieldScanner.scan(types, classes, each -> scanner.report(Restriction.STATIC_STATE, each));
+        return new Findings(
+                List.copyOf(scanner.forbidden), List.copyOf(scanner.nondeterministic), List.copyOf(scanner.exits));
     }
 
     private void report(Restriction restriction, String use) {
-        (restriction.isForbidden() ? forbidden : nondeterministic).add(use + ": " + restriction.advice());
+        add(restriction.isForbidden() ? forbidden : nondeterministic, use, ": " + restriction.advice());
+    }
+
+    private static void add(Set<String> findings, String use, String advice) {
+        if (findings.size() < MAX_FINDINGS) {
+            findings.add(Ascii.truncate(use, MAX_USE_LENGTH, "…") + advice);
+        }
     }
 
     private static String displayName(String type) {
@@ -222,7 +237,7 @@ public final class BytecodeScanner {
         private void checkMember(String owner, String name, String descriptor) {
             String declaring = types.declaringType(owner, name, descriptor);
             if (EXIT_METHODS.contains(declaring + "." + name)) {
-                exits.add(location() + " uses " + displayName(declaring, name));
+                add(exits, location() + " uses " + displayName(declaring, name), "");
             }
             restrictionOf(owner, declaring, name, descriptor)
                     .ifPresent(restriction -> report(

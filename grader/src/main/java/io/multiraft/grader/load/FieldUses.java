@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,9 +17,12 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
+import org.objectweb.asm.tree.VarInsnNode;
 import org.objectweb.asm.tree.analysis.Analyzer;
 import org.objectweb.asm.tree.analysis.AnalyzerException;
 import org.objectweb.asm.tree.analysis.SourceInterpreter;
@@ -55,9 +60,16 @@ final class FieldUses {
      */
     private static final long MAX_ANALYZED_VALUES = 20_000_000;
 
+    private static final String CONSTRUCTOR = "<init>";
+
+    private record Constructor(String owner, String descriptor) {}
+
     private final Set<String> fields;
     private final Set<String> fieldsWithMutableContent = new HashSet<>();
     private final Map<String, String> placesOfChanges = new HashMap<>();
+
+    /** The constructors that can be called after the classes have been initialised. */
+    private final Set<MethodNode> lateConstructors;
 
     /**
      * Examines how the classes under test use some of their fields.
@@ -67,11 +79,48 @@ final class FieldUses {
      */
     FieldUses(Set<String> fields, List<ClassNode> classes) {
         this.fields = fields;
+        this.lateConstructors = findLateConstructors(classes);
         for (ClassNode type : classes) {
             for (MethodNode method : type.methods) {
                 if (usesFields(method)) {
                     analyze(type, method);
                 }
+            }
+        }
+    }
+
+    /** Finds the constructors that ordinary methods and method references call, directly or via other constructors. */
+    private static Set<MethodNode> findLateConstructors(List<ClassNode> classes) {
+        Map<Constructor, MethodNode> constructors = new HashMap<>();
+        Deque<Constructor> called = new ArrayDeque<>();
+        for (ClassNode type : classes) {
+            for (MethodNode method : type.methods) {
+                if (method.name.equals(CONSTRUCTOR)) {
+                    constructors.put(new Constructor(type.name, method.desc), method);
+                }
+                addConstructors(method, !method.name.startsWith("<"), called);
+            }
+        }
+        Set<MethodNode> late = new HashSet<>();
+        while (!called.isEmpty()) {
+            MethodNode constructor = constructors.get(called.pop());
+            if (constructor != null && late.add(constructor)) {
+                addConstructors(constructor, true, called);
+            }
+        }
+        return late;
+    }
+
+    /** Adds the constructors that {@code method} refers to and, if {@code includesCalls}, those that it calls. */
+    private static void addConstructors(MethodNode method, boolean includesCalls, Deque<Constructor> constructors) {
+        for (AbstractInsnNode each : method.instructions) {
+            if (includesCalls && each instanceof MethodInsnNode call && call.name.equals(CONSTRUCTOR)) {
+                constructors.add(new Constructor(call.owner, call.desc));
+            } else if (each instanceof InvokeDynamicInsnNode lambda
+                    && lambda.bsmArgs.length > 1
+                    && lambda.bsmArgs[1] instanceof Handle target
+                    && target.getName().equals(CONSTRUCTOR)) {
+                constructors.add(new Constructor(target.getOwner(), target.getDesc()));
             }
         }
     }
@@ -119,7 +168,7 @@ final class FieldUses {
             return;
         }
         try {
-            new Analyzer<>(new UseInterpreter(type.sourceFile, method.name.startsWith("<"))).analyze(type.name, method);
+            new Analyzer<>(new UseInterpreter(type.sourceFile, method)).analyze(type.name, method);
         } catch (AnalyzerException e) {
             throw new IllegalStateException(type.name + "." + method.name + " cannot be analysed", e);
         }
@@ -131,17 +180,33 @@ final class FieldUses {
      */
     private final class UseInterpreter extends SourceInterpreter {
         private final String sourceFile;
-        private final boolean isInitialiser;
+        private final MethodNode method;
 
-        UseInterpreter(String sourceFile, boolean isInitialiser) {
+        UseInterpreter(String sourceFile, MethodNode method) {
             super(Opcodes.ASM9);
             this.sourceFile = sourceFile;
-            this.isInitialiser = isInitialiser;
+            this.method = method;
+        }
+
+        /**
+         * Whether changes to the field that {@code access} reads are part of its initialisation. A constructor that can
+         * be called at any time initialises only the fields of its own object.
+         */
+        private boolean isInitialising(AbstractInsnNode access) {
+            if (!lateConstructors.contains(method)) {
+                return method.name.startsWith("<");
+            }
+            AbstractInsnNode previous = access.getPrevious();
+            // stack map frames are not skipped: they mark jump targets, where the object can be another one
+            while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
+                previous = previous.getPrevious();
+            }
+            return access.getOpcode() == Opcodes.GETFIELD && previous instanceof VarInsnNode load && load.var == 0;
         }
 
         private void recordChange(AbstractInsnNode instruction, SourceValue value) {
             for (AbstractInsnNode source : value.insns) {
-                if (accessesField(source) && !isInitialiser) {
+                if (accessesField(source) && !isInitialising(source)) {
                     FieldInsnNode field = (FieldInsnNode) source;
                     placesOfChanges.putIfAbsent(
                             key(field.owner, field.name), sourceFile + ":" + StaticFieldScanner.line(instruction));
@@ -245,9 +310,9 @@ final class FieldUses {
         private static boolean isReading(InvokeDynamicInsnNode lambda) {
             return lambda.name.equals("makeConcatWithConstants")
                     || (lambda.bsmArgs.length > 1
-                            && lambda.bsmArgs[1] instanceof Handle method
-                            && method.getOwner().startsWith("java/util/")
-                            && READING_METHODS.matcher(method.getName()).matches());
+                            && lambda.bsmArgs[1] instanceof Handle target
+                            && target.getOwner().startsWith("java/util/")
+                            && READING_METHODS.matcher(target.getName()).matches());
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.load;
 
 import com.google.common.collect.Iterables;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.objectweb.asm.Opcodes;
@@ -50,7 +50,7 @@ final class StaticFieldScanner {
 
     private final TypeHierarchy types;
     private final List<ClassNode> classes;
-    private final List<String> findings = new ArrayList<>();
+    private final Consumer<String> findings;
 
     /**
      * Maps the key of each field that holds a container to the name of the static field through which it can be
@@ -64,18 +64,18 @@ final class StaticFieldScanner {
     /** Whether the objects of a class never change, by the name of the class. */
     private final Map<String, Boolean> constantTypes = new HashMap<>();
 
-    private StaticFieldScanner(TypeHierarchy types, List<ClassNode> classes) {
+    private StaticFieldScanner(TypeHierarchy types, List<ClassNode> classes, Consumer<String> findings) {
+        this.findings = findings;
         this.types = types;
         this.classes = classes;
     }
 
-    /** Returns a line for each finding, without an explanation. */
-    static List<String> scan(TypeHierarchy types, List<ClassNode> classes) {
-        StaticFieldScanner scanner = new StaticFieldScanner(types, classes);
+    /** Passes a line for each finding to {@code findings}, without an explanation. */
+    static void scan(TypeHierarchy types, List<ClassNode> classes, Consumer<String> findings) {
+        StaticFieldScanner scanner = new StaticFieldScanner(types, classes, findings);
         classes.forEach(scanner::scanFields);
         scanner.scanAllFunctions();
         scanner.scanContainers(); // last, because functions can lead to more containers
-        return scanner.findings;
     }
 
     private void scanFields(ClassNode type) {
@@ -89,7 +89,7 @@ final class StaticFieldScanner {
                     .flatMap(each -> isConstantObject(type, each))
                     .orElseGet(() -> isConstant(GenericType.of(field), type, field, field.name));
             if (!isConstant) {
-                findings.add(type.sourceFile
+                findings.accept(type.sourceFile
                         + assignment.map(each -> ":" + line(each)).orElse("")
                         + " assigns a mutable object to the static field " + field.name);
             }
@@ -185,7 +185,7 @@ final class StaticFieldScanner {
     private void scanContainers() {
         FieldUses uses = new FieldUses(containers.keySet(), classes);
         containers.forEach((container, field) -> uses.placeOfChange(container)
-                .ifPresent(place -> findings.add(place + " can change the content of the static field " + field)));
+                .ifPresent(place -> findings.accept(place + " can change the content of the static field " + field)));
     }
 
     /**
@@ -198,7 +198,7 @@ final class StaticFieldScanner {
         for (MethodNode method : calledMethods) {
             for (AbstractInsnNode instruction : method.instructions) {
                 if (createsMutableFunction(instruction)) {
-                    findings.add(owner.sourceFile + ":" + line(instruction)
+                    findings.accept(owner.sourceFile + ":" + line(instruction)
                             + " creates a function with mutable content for a static field");
                 }
             }

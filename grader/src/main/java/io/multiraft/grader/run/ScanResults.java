@@ -43,7 +43,7 @@ final class ScanResults {
         if (uses.isEmpty() || !(outcome.hasPassed() || runsDiffer)) {
             return outcome;
         }
-        String more = uses.size() == 1 ? "" : " (and " + (uses.size() - 1) + " more)";
+        String more = BytecodeScanner.Findings.describeOthers(uses);
         return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, uses.get(0) + more);
     }
 

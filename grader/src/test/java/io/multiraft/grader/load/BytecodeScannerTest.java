@@ -29,6 +29,27 @@ class BytecodeScannerTest {
         return BytecodeScanner.scan(classes, "");
     }
 
+    @Test
+    void constructorsMayFillTheirOwnObjectsAndRegisterConstants() throws IOException {
+        BytecodeScanner.Findings findings = scan("""
+                static final List<String> NAMES = new ArrayList<>();
+                static final class Name { Name(String name) { NAMES.add(name); } }
+                static final Name FIRST = new Name("first");
+                static final class Row { final List<Long> cells = new ArrayList<>(); Row() { cells.add(0L); } }
+                static final Row EMPTY = new Row();
+                Row newRow() { return new Row(); }
+                """);
+        assertThat(findings.nondeterministic()).isEmpty();
+    }
+
+    @Test
+    void theNumberAndLengthOfFindingsAreLimited() throws IOException {
+        String name = "x".repeat(1_000);
+        BytecodeScanner.Findings findings =
+                scan("static int " + name + "; void a() {" + (name + " = 1;\n").repeat(200) + "}");
+        assertThat(findings.nondeterministic()).hasSize(100).noneMatch(finding -> finding.contains(name));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     long a() { return System.nanoTime(); }                 | A.java:3 uses System.nanoTime: use context.nowMicros()
