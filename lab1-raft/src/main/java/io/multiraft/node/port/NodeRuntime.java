@@ -135,8 +135,15 @@ public final class NodeRuntime implements NodePort {
         }
     }
 
-    private static ByteString encode(Object message) {
-        return ((MessageLite) Objects.requireNonNull(message, "the message to send is null")).toByteString();
+    /** Checks the type of the message, because code with raw types or unchecked casts can pass any object. */
+    private static <M> ByteString encode(MethodDescriptor.Marshaller<M> marshaller, M message) {
+        Objects.requireNonNull(message, "the message to send is null");
+        Class<M> type = ((PrototypeMarshaller<M>) marshaller).getMessageClass();
+        if (!type.isInstance(message)) {
+            throw new IllegalStateException("the message to send must have the type " + type.getSimpleName() + ", not "
+                    + message.getClass().getSimpleName());
+        }
+        return ((MessageLite) message).toByteString();
     }
 
     @SuppressWarnings("unchecked")
@@ -188,7 +195,8 @@ public final class NodeRuntime implements NodePort {
                     rpc.getFullMethodName(),
                     (requestId, payload) -> handler.accept(
                             decode(rpc.getRequestMarshaller(), payload),
-                            new SingleReply<>(reply -> addEffect(new NodeEffect.Reply(requestId, encode(reply))))));
+                            new SingleReply<>(reply -> addEffect(
+                                    new NodeEffect.Reply(requestId, encode(rpc.getResponseMarshaller(), reply))))));
         }
 
         @Override
@@ -262,8 +270,9 @@ public final class NodeRuntime implements NodePort {
                             now + timeoutMicros,
                             payload -> onReply.accept(decode(rpc.getResponseMarshaller(), payload))));
             Objects.requireNonNull(peer, "peer");
+            ByteString encoded = encode(rpc.getRequestMarshaller(), request);
             addEffect(new NodeEffect.Call(
-                    callId, peer, rpc.getFullMethodName(), encode(request), timeoutMicros, options.beforeFsync()));
+                    callId, peer, rpc.getFullMethodName(), encoded, timeoutMicros, options.beforeFsync()));
         }
 
         @Override
