@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -33,6 +38,12 @@ public final class SourceMethods {
     private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
     private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO ([1-4][A-D])\\b");
 
+    /** These limits are far above what honest code needs. They bound the time and memory for any file. */
+    private static final int MAX_MARKERS = 100;
+
+    private static final int MAX_LINE_LENGTH = 1_000;
+    private static final int MAX_COMMENT_LINES = 100;
+
     /**
      * A method that is still to be written.
      *
@@ -51,11 +62,16 @@ public final class SourceMethods {
     private final List<String> lines;
     private final String className;
 
+    /** The numbers of the lines in which a declaration begins. */
+    private final Supplier<NavigableSet<Integer>> declarations = Suppliers.memoize(this::findDeclarations);
+
     /** The methods in {@code file}. */
     public SourceMethods(Path file) {
         this.text = new String(FileAccess.readBytes(file), StandardCharsets.UTF_8); // tolerates invalid UTF-8
         this.file = file;
-        this.lines = text.lines().toList();
+        this.lines = text.lines()
+                .map(line -> Ascii.truncate(line, MAX_LINE_LENGTH, ""))
+                .toList();
         this.className = file.getFileName().toString().replace(".java", "");
     }
 
@@ -90,16 +106,20 @@ public final class SourceMethods {
 
     private List<UnwrittenMethod> unwrittenMethods() {
         List<UnwrittenMethod> unwritten = new ArrayList<>();
-        for (MatchResult found : TODO_EXCEPTION.matcher(text).results().toList()) {
+        for (MatchResult found : markers(TODO_EXCEPTION)) {
             String instruction =
                     found.group(2).replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("^\"|\"\\s*$", "");
             unwritten.add(unwrittenMethod(found, instruction, true));
         }
-        for (MatchResult found : TODO_COMMENT.matcher(text).results().toList()) {
+        for (MatchResult found : markers(TODO_COMMENT)) {
             unwritten.add(unwrittenMethod(found, summaryAbove(found), false));
         }
         unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
         return unwritten;
+    }
+
+    private List<MatchResult> markers(Pattern marker) {
+        return marker.matcher(text).results().limit(MAX_MARKERS).toList();
     }
 
     private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction, boolean throwsException) {
@@ -114,18 +134,20 @@ public final class SourceMethods {
     }
 
     private int lineOf(MatchResult match) {
-        return 1
-                + (int) text.substring(0, match.start())
-                        .chars()
-                        .filter(each -> each == '\n')
-                        .count();
+        return 1 + CharMatcher.is('\n').countIn(text.substring(0, match.start()));
     }
 
     /** The line of the closest declaration above {@code line}. */
     private OptionalInt declarationAbove(int line) {
-        return IntStream.iterate(line - 1, each -> each > 0, each -> each - 1)
-                .filter(each -> declaredMethod(each).isPresent())
-                .findFirst();
+        Integer declaration = declarations.get().lower(line);
+        return declaration == null ? OptionalInt.empty() : OptionalInt.of(declaration);
+    }
+
+    private NavigableSet<Integer> findDeclarations() {
+        return IntStream.rangeClosed(1, lines.size())
+                .filter(line -> declaredMethod(line).isPresent())
+                .boxed()
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The name of the method whose declaration begins in {@code line}. */
@@ -148,16 +170,18 @@ public final class SourceMethods {
             return "";
         }
         int begin = end;
-        while (begin > 1 && !lines.get(begin - 1).strip().startsWith("/**")) {
+        while (begin > Math.max(1, end - MAX_COMMENT_LINES)
+                && !lines.get(begin - 1).strip().startsWith("/**")) {
             begin--;
         }
         String comment = lines.subList(begin - 1, end).stream()
                 .map(line ->
                         line.replaceAll("^\\s*(/\\*\\*|\\*(?!/))|\\*/\\s*$", "").strip())
                 .collect(Collectors.joining(" "))
-                .strip()
-                .replaceAll("\\{@\\w+ #?([^}]*)}", "$1");
-        return comment.replaceAll("(?s)(\\.( |$)| @param).*", "");
+                .strip();
+        return Ascii.truncate(comment, MAX_LINE_LENGTH, "")
+                .replaceAll("\\{@\\w+ #?([^}]*)}", "$1")
+                .replaceAll("(?s)(\\.( |$)| @param).*", "");
     }
 
     /**

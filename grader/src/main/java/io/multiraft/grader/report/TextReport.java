@@ -107,8 +107,8 @@ public final class TextReport {
             return; // the task belongs to an earlier step, or all methods of this step are written
         }
         out.println("      methods to write:");
-        int placeWidth = 0;
-        int nameWidth = 0;
+        int placeWidth = 1; // a format must not have a width of 0
+        int nameWidth = 1;
         for (UnwrittenMethod method : step.unwrittenMethods()) {
             placeWidth = Math.max(placeWidth, place(method).length());
             nameWidth = Math.max(nameWidth, method.name().length());

@@ -9,7 +9,9 @@ import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -69,8 +71,13 @@ final class ElectionOracle extends RaftOracle {
      * counted their votes again.
      */
     private String describeEarlierVotes(Address leader, long term, Set<Address> voters) {
-        for (long earlier = term - 1; earlier > 0; earlier--) {
-            Set<Address> others = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, earlier), Set.of()));
+        List<Long> earlierTerms = votes.keySet().stream()
+                .filter(candidacy -> candidacy.candidate().equals(leader) && candidacy.term() < term)
+                .map(Candidacy::term)
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        for (long earlier : earlierTerms) {
+            Set<Address> others = new TreeSet<>(votes.get(new Candidacy(leader, earlier)));
             others.removeAll(voters);
             if (!others.isEmpty()) {
                 return " The votes of " + others + " were for term " + earlier + ".";

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -28,7 +29,7 @@ final class Lab3RebalanceTests {
         if (!beforeCopy.equals(before) || !gidsCopy.equals(gids)) {
             throw new Violation(Property.DETERMINISM, description + ": the rebalancer modified its arguments.");
         }
-        if (after == null || after.contains(null)) {
+        if (after == null || after.stream().anyMatch(Objects::isNull)) {
             throw new Violation(
                     Property.CONFIG_BALANCE, description + ": the result is null or contains null: " + after + ".");
         }
