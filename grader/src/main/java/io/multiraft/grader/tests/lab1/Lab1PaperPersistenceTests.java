@@ -13,6 +13,8 @@ import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
 
@@ -36,35 +38,43 @@ final class Lab1PaperPersistenceTests {
     @Graded(step = "1C", points = 1, title = "a server does not vote twice in a term, even if it restarts in between")
     void aServerDoesNotVoteTwiceInATermEvenIfItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        expectVoteGranted(n1, 2, 5);
-        n1.restart();
-        expectVoteDenied(n1, 3, 5, 5);
-        n1.restart();
-        n1.restart();
-        expectVoteDenied(n1, 4, 5, 5);
-        expectVoteGranted(n1, 3, 6);
-        n1.restart();
-        expectVoteDenied(n1, 2, 6, 6);
+        long term = randomTerm(n1);
+        for (int round = 0; round < 10; round++) {
+            List<Integer> candidates = new ArrayList<>(List.of(2, 3, 4, 5));
+            expectVoteGranted(n1, candidates.remove(n1.random().nextInt(candidates.size())), term);
+            for (int restarts = 1; restarts <= 2; restarts++) {
+                for (int i = 0; i < restarts; i++) {
+                    n1.restart();
+                }
+                expectVoteDenied(n1, candidates.remove(n1.random().nextInt(candidates.size())), term, term);
+            }
+            if (n1.random().nextBoolean()) {
+                n1.restart(); // so the first request after a restart is not always one to deny
+            }
+            term += n1.random().nextInt(1, 4);
+        }
     }
 
     @Graded(step = "1C", points = 1, title = "a server does not return to an older term when it restarts")
     void aServerDoesNotReturnToAnOlderTermWhenItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.appendEntries(2, 8, 0, 0, 0);
+        long term = randomTerm(n1);
+        n1.appendEntries(2, term, 0, 0, 0);
         n1.restart();
-        expectVoteDenied(n1, 3, 7, 8);
-        AppendEntriesReply reply = n1.appendEntries(3, 7, 0, 0, 0);
+        expectVoteDenied(n1, 3, term - 1, term);
+        AppendEntriesReply reply = n1.appendEntries(3, term - 1, 0, 0, 0);
         n1.expect(
-                !reply.getSuccess() && reply.getTerm() == 8,
+                !reply.getSuccess() && reply.getTerm() == term,
                 Property.DURABILITY,
                 TERM,
-                "n1 learned of term 8, restarted, and replied " + reply.getSuccess() + " with term " + reply.getTerm()
-                        + " to n3, the leader of term 7");
-        expectVoteGranted(n1, 3, 8);
-        n1.receiveVoteReplyOfTerm(20, n1.awaitElection(), false);
+                "n1 learned of term " + term + ", restarted, and replied " + reply.getSuccess() + " with term "
+                        + reply.getTerm() + " to n3, the leader of term " + (term - 1));
+        expectVoteGranted(n1, 3, term);
+        long newerTerm = term + n1.random().nextInt(10, 30);
+        n1.receiveVoteReplyOfTerm(newerTerm, n1.awaitElection(), false);
         n1.run(Duration.ofMillis(5));
         n1.restart();
-        expectVoteDenied(n1, 2, 19, 20);
+        expectVoteDenied(n1, 2, newerTerm - 1, newerTerm);
     }
 
     @Graded(step = "1C", points = 1, title = "a candidate that restarts remembers the vote for itself")
@@ -169,9 +179,24 @@ final class Lab1PaperPersistenceTests {
 
     // ---- expectations ---------------------------------------------------------------------------------------------
 
+    private static long randomTerm(RaftNodeUnderTest n1) {
+        return n1.random().nextInt(3, 50);
+    }
+
+    /**
+     * Sends a RequestVote with a random last entry, so that requests to grant and requests to deny look alike. The log
+     * of n1 must be empty, so that every candidate's log is at least as up-to-date.
+     */
+    private static RequestVoteReply requestVote(RaftNodeUnderTest n1, int candidate, long term) {
+        return term <= 1
+                ? n1.requestVote(candidate, term, 0, 0)
+                : n1.requestVote(
+                        candidate, term, n1.random().nextInt(1, 100), n1.random().nextLong(1, term));
+    }
+
     /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
     private static void expectVoteGranted(RaftNodeUnderTest n1, int candidate, long term) {
-        RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
+        RequestVoteReply reply = requestVote(n1, candidate, term);
         n1.expect(
                 reply.getVoteGranted() && reply.getTerm() == term,
                 "RequestVote 2: in each term, grant the vote to the first candidate whose log is at least as up-to-date"
@@ -185,7 +210,7 @@ final class Lab1PaperPersistenceTests {
      * {@code term}.
      */
     private static void expectVoteDenied(RaftNodeUnderTest n1, int candidate, long term, long currentTerm) {
-        RequestVoteReply reply = n1.requestVote(candidate, term, 9, term - 1);
+        RequestVoteReply reply = requestVote(n1, candidate, term);
         n1.expect(
                 reply.getTerm() == currentTerm,
                 Property.DURABILITY,
