@@ -113,6 +113,24 @@ public final class RaftHarness implements Node {
                 : ByteString.EMPTY;
     }
 
+    /** Size of the records that the state machine itself has written to {@code storage}, in bytes. */
+    public static long stateBytes(StorageView storage) {
+        long bytes = storage.get(StateMachine.KEYSPACE, SlotStateMachine.STATE).isPresent()
+                ? SlotStateMachine.STATE.size() + 2L * Long.BYTES
+                : 0;
+        for (int slot = 0; slot < StateHash.SLOTS; slot++) {
+            ByteString key = slotKey(slot);
+            bytes += storage.get(StateMachine.KEYSPACE, key)
+                    .map(command -> key.size() + command.size())
+                    .orElse(0);
+        }
+        return bytes;
+    }
+
+    private static ByteString slotKey(int slot) {
+        return Keys.ofText("slot" + slot);
+    }
+
     /** Address of a member of the group: {@code n1}, {@code n2}, … */
     public static Address address(int number) {
         return new Address("n" + number);
@@ -174,7 +192,7 @@ public final class RaftHarness implements Node {
 
         /** The hash over all applied commands, and a hash over the current content of the slots. */
         private StateHash hashes() {
-            return new StateHash(hash, StateHash.ofSlots(slot -> storage.get(KEYSPACE, Keys.ofText("slot" + slot))));
+            return new StateHash(hash, StateHash.ofSlots(slot -> storage.get(KEYSPACE, slotKey(slot))));
         }
 
         @Override
@@ -189,7 +207,7 @@ public final class RaftHarness implements Node {
             WriteBatch.Builder batch =
                     WriteBatch.builder().put(KEYSPACE, STATE, Keys.ofLong(index).concat(Keys.ofLong(hash)));
             if (!command.isEmpty()) {
-                batch.put(KEYSPACE, Keys.ofText("slot" + Math.floorMod(index, StateHash.SLOTS)), command);
+                batch.put(KEYSPACE, slotKey(Math.floorMod(index, StateHash.SLOTS)), command);
             }
             storage.write(Durability.RELAXED, batch.build());
             report.accept(new NodeEffect.Applied(index, command));

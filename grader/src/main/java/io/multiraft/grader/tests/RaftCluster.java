@@ -10,6 +10,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
+import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,5 +178,23 @@ public final class RaftCluster extends ServerGroup {
 
     private ByteString commandAt(long index) {
         return monitor.commandAt(index).orElse(ByteString.EMPTY);
+    }
+
+    // ---- budgets --------------------------------------------------------------------------------------------------
+
+    /**
+     * Bytes that Raft stores on a server: everything except the records of the state machine. A server may keep the
+     * snapshot chunks that it has received, so outside of the keyspaces {@code raft} and {@code data}, up to the size
+     * of one snapshot is not counted.
+     */
+    public long raftBytesInAllKeyspaces(int node) {
+        Image image = simulation.node(address(node)).currentImage();
+        long state = RaftHarness.stateBytes(image);
+        long inData = Math.max(0, image.sizeBytes("data") - state);
+        long elsewhere = image.toMap().keySet().stream()
+                .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
+                .mapToLong(image::sizeBytes)
+                .sum();
+        return raftStateBytes(node) + inData + Math.max(0, elsewhere - state);
     }
 }

@@ -9,7 +9,6 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.Address;
-import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -409,19 +408,6 @@ public class ServerGroup extends SystemUnderTest {
         return members.stream()
                 .mapToLong(member -> simulation.node(member).currentImage().sizeBytes("data"))
                 .sum();
-    }
-
-    /**
-     * Bytes that Raft stores on a server, in all keyspaces except {@code data}. A server may keep the snapshot chunks
-     * that it has received, so outside of the keyspace {@code raft}, up to the size of one snapshot is not counted.
-     */
-    public long raftBytesInAllKeyspaces(int node) {
-        Image image = simulation.node(address(node)).currentImage();
-        long elsewhere = image.toMap().keySet().stream()
-                .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
-                .mapToLong(image::sizeBytes)
-                .sum();
-        return raftStateBytes(node) + Math.max(0, elsewhere - image.sizeBytes("data"));
     }
 
     /** Size of the {@code raft} keyspace in the server's storage, in bytes. */

@@ -85,7 +85,10 @@ final class Lab1ScenarioSnapshotTests {
         crashAndRestartAll(cluster);
         cluster.commit(1).onServers(3);
         crashAndRestartAll(cluster); // saving that one command must not have deleted the snapshot
+        cluster.commit(30 * COMPACT_EVERY).onServers(3); // without compaction, these exceed LOG_BYTES_MAX
+        crashAndRestartAll(cluster);
         cluster.commit(1).onServers(3);
+        expectSmallLogs(cluster);
 
         RaftCluster lossy = trial.unreliableCluster(3, COMPACT_EVERY);
         for (int round = 0; round < 5; round++) {
