@@ -2,6 +2,7 @@
 package io.multiraft.grader.campaign;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScriptedPeer;
@@ -11,10 +12,12 @@ import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A run of a Raft group that follows a random schedule. After all faults have ended, the group must elect a leader
@@ -57,8 +60,12 @@ public final class RaftRun extends ScheduledRun {
     private final RaftFactory factory;
     private final ReplicaGroup group;
     private final SimRandom random;
+    private final ProposalChecker proposals;
+    private final List<ByteString> acceptedDuringFaults = new ArrayList<>();
+    private final List<ByteString> acceptedAfterFaults = new ArrayList<>();
     private long proposedCommands;
-    private long finalIndex;
+
+    /** The highest term in which a final command was accepted. */
     private long finalTerm;
 
     /** Creates a run without starting it. */
@@ -68,6 +75,7 @@ public final class RaftRun extends ScheduledRun {
         this.random = SimRandom.of(schedule.seed(), RANDOM_STREAM);
         this.group =
                 ReplicaGroup.createObserved(simulation, schedule.nodes(), schedule.workload(CHECK_DURABILITY) != 0);
+        this.proposals = new ProposalChecker(group.monitor());
     }
 
     @Override
@@ -125,15 +133,22 @@ public final class RaftRun extends ScheduledRun {
         Optional<Address> leader = group.monitor().leader();
         for (Address member : group.servers()) {
             if (toAll || leader.isEmpty() || member.equals(leader.get())) {
-                propose(member);
+                ByteString command = command("c" + ++proposedCommands);
+                propose(member, command, entry -> acceptedDuringFaults.add(command));
             }
         }
         long interval = schedule.workload(PROPOSAL_INTERVAL);
         simulation.after(random.nextLong(interval / 2, interval * 3 / 2 + 1), this::proposeNow);
     }
 
-    private void propose(Address member) {
-        simulation.submit(member, RaftHarness.PROPOSE, command("c" + ++proposedCommands), result -> {});
+    private void propose(Address member, ByteString command, Consumer<RaftHarness.ProposedEntry> onAccepted) {
+        proposals.recordProposed(command);
+        simulation.submit(member, RaftHarness.PROPOSE, command, result -> {
+            RaftHarness.decodeProposedEntry(result).ifPresent(entry -> {
+                proposals.recordAccepted(command, entry.index());
+                onAccepted.accept(entry);
+            });
+        });
     }
 
     private ByteString command(String name) {
@@ -153,6 +168,7 @@ public final class RaftRun extends ScheduledRun {
         awaitWhileProgressing(
                 mustCommit ? "some servers have not applied a new command" : "the servers have not agreed on a leader",
                 () -> {
+                    proposals.checkAppliedCommands(); // a wrong index would otherwise be reported as a lack of progress
                     boolean hasConverged = hasConverged();
                     if (!hasConverged && mustCommit && !isFinalCommandAccepted()) {
                         proposeFinalCommand();
@@ -164,36 +180,30 @@ public final class RaftRun extends ScheduledRun {
     @Override
     void checkFinalState() {
         simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
+        proposals.checkAppliedCommands();
     }
 
     /** Proposes a final command to each server: one that must be committed to show that the group has recovered. */
     private void proposeFinalCommand() {
         for (Address member : group.servers()) {
-            simulation.submit(
-                    member,
-                    RaftHarness.PROPOSE,
-                    command("final" + ++proposedCommands),
-                    result -> RaftHarness.decodeProposedEntry(result).ifPresent(this::recordFinalCommand));
-        }
-    }
-
-    private void recordFinalCommand(RaftHarness.ProposedEntry accepted) {
-        if (accepted.term() >= finalTerm) {
-            finalIndex = accepted.index();
-            finalTerm = accepted.term();
+            ByteString command = command("final" + ++proposedCommands);
+            propose(member, command, entry -> {
+                acceptedAfterFaults.add(command);
+                finalTerm = Math.max(finalTerm, entry.term());
+            });
         }
     }
 
     /** Whether the latest leader has accepted a final command. If so, that command should be committed soon. */
     private boolean isFinalCommandAccepted() {
-        return finalIndex > 0 && finalTerm >= group.monitor().leaderTerm();
+        return !acceptedAfterFaults.isEmpty() && finalTerm >= group.monitor().leaderTerm();
     }
 
     private boolean hasConverged() {
         if (schedule.workload(MUST_COMMIT) == 0) {
             return group.servers().size() == 1 || (group.leader().isPresent() && isElectionOver());
         }
-        return finalIndex > 0 && group.monitor().committedIndex() >= finalIndex && group.isCaughtUp();
+        return acceptedAfterFaults.stream().anyMatch(proposals::isApplied) && group.isCaughtUp();
     }
 
     /** Whether no election has started since the last leader was elected. False in the first 2 s after the faults. */
@@ -205,7 +215,10 @@ public final class RaftRun extends ScheduledRun {
     @Override
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
-        coverage.put("committed", group.monitor().committedIndex());
+        // no-op entries and final commands do not show that replication works while there are faults
+        coverage.put(
+                "committed",
+                acceptedDuringFaults.stream().filter(proposals::isApplied).count());
         coverage.put("recoveryChecks", (long) group.monitor().recoveryChecks());
         return coverage;
     }

@@ -28,10 +28,10 @@ final class ApplyOracle extends RaftOracle {
     /** A restored state, represented by its hash; {@code source} says where the state came from. */
     private record RestoredState(Address node, String source, StateHash hash) {}
 
-    /** The applied commands without gaps; the first one has index 1. */
-    private final List<AppliedCommand> commands = new ArrayList<>();
+    /** The applied commands by index. There is a gap if no server was seen to apply the entries of a snapshot. */
+    private final Map<Long, AppliedCommand> commands = new HashMap<>();
 
-    /** The hash of the state after each of the commands. */
+    /** The hash of the state after each command before the first gap; the first command has index 1. */
     private final List<Long> hashes = new ArrayList<>();
 
     private final Map<Address, Long> appliedIndex = new HashMap<>();
@@ -42,7 +42,7 @@ final class ApplyOracle extends RaftOracle {
     private int snapshotsInstalled;
 
     long highestAppliedIndex() {
-        return commands.size();
+        return hashes.size();
     }
 
     long appliedIndex(Address node) {
@@ -50,9 +50,7 @@ final class ApplyOracle extends RaftOracle {
     }
 
     Optional<ByteString> commandAt(long index) {
-        return index >= 1 && index <= commands.size()
-                ? Optional.of(commands.get((int) index - 1).command())
-                : Optional.empty();
+        return Optional.ofNullable(commands.get(index)).map(AppliedCommand::command);
     }
 
     int snapshotsInstalled() {
@@ -62,6 +60,13 @@ final class ApplyOracle extends RaftOracle {
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
         if (kind.equals("booted")) {
+            long before = appliedIndex(node.address());
+            // from lab 2 on, the code under test stores the applied index itself, and reports contain no hashes
+            Violation.unless(
+                    number <= before || !(detail instanceof StateHash),
+                    Property.STATE_MACHINE_SAFETY,
+                    () -> node + " had applied the log up to index " + before + ", but after its restart the state"
+                            + " machine is at index " + number + ". Raft must not write to the keyspace \"data\".");
             appliedIndex.put(node.address(), number);
             checkRestoredState(node.address(), "loaded from disk", number, detail);
         } else if (kind.equals("installed")) {
@@ -82,7 +87,7 @@ final class ApplyOracle extends RaftOracle {
             return; // from lab 2 on, reports contain no hashes; other oracles check the state
         }
         RestoredState state = new RestoredState(node, source, hash);
-        if (index <= commands.size()) {
+        if (index <= hashes.size()) {
             verify(index, state);
         } else {
             unverifiedStates.computeIfAbsent(index, key -> new ArrayList<>()).add(state);
@@ -104,7 +109,7 @@ final class ApplyOracle extends RaftOracle {
     private Optional<ByteString> commandInSlot(long index, int slot) {
         long last = index - Math.floorMod(index - slot, StateHash.SLOTS);
         for (long each = last; each >= 1; each -= StateHash.SLOTS) {
-            ByteString command = commands.get((int) each - 1).command();
+            ByteString command = commands.get(each).command();
             if (!command.isEmpty()) {
                 return Optional.of(command);
             }
@@ -120,17 +125,24 @@ final class ApplyOracle extends RaftOracle {
                 Property.APPLY_ORDER,
                 () -> node + " applied index " + index + ", but the next index to apply was " + expected + ".");
         appliedIndex.put(node.address(), index);
-        if (index <= commands.size()) {
-            AppliedCommand before = commands.get((int) index - 1);
+        AppliedCommand before = commands.putIfAbsent(index, new AppliedCommand(command, node.address()));
+        if (before != null) {
             Violation.unless(
                     before.command().equals(command),
                     Property.STATE_MACHINE_SAFETY,
                     () -> node + " applied " + describe(command) + " at index " + index + ", but " + before.server()
                             + " had applied " + describe(before.command()) + " at the same index.");
-        } else if (index == commands.size() + 1L) {
+        } else {
+            extendHashes();
+        }
+    }
+
+    /** Computes the hashes up to the first gap, and verifies the restored states that have waited for them. */
+    private void extendHashes() {
+        while (commands.containsKey(hashes.size() + 1L)) {
+            long index = hashes.size() + 1L;
             long hash = hashes.isEmpty() ? StateHash.INITIAL : hashes.get(hashes.size() - 1);
-            commands.add(new AppliedCommand(command, node.address()));
-            hashes.add(StateHash.next(hash, index, command));
+            hashes.add(StateHash.next(hash, index, commands.get(index).command()));
             List<RestoredState> unverified = unverifiedStates.remove(index);
             if (unverified != null) {
                 unverified.forEach(state -> verify(index, state));
@@ -138,7 +150,7 @@ final class ApplyOracle extends RaftOracle {
         }
     }
 
-    private static String describe(ByteString command) {
+    static String describe(ByteString command) {
         if (command.isEmpty()) {
             return "an empty command";
         }

@@ -28,6 +28,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>A leader may commit an entry of its own term that a majority has confirmed to it.
  *   <li>A follower may apply entries up to leaderCommit, as far as its log is known to match the leader's log.
+ *   <li>Unless the group has only one server, a committed entry has been sent to a follower.
  *   <li>Every later leader has all committed entries.
  * </ul>
  */
@@ -196,9 +197,20 @@ final class CommitOracle extends RaftOracle {
 
     private void recordCommits(Address leader, long term, long index) {
         for (long each = commits.size() + 1L; each <= index; each++) {
+            checkEntryWasSent(leader, each);
             commits.add(new Commit(each, term, logs.entryTermInLogOf(term, each).orElse(0), leader));
         }
         lastCommitOfTerm.put(term, commits.get((int) index - 1));
+    }
+
+    /** A confirmation alone does not show that an entry is replicated: followers could confirm what they never got. */
+    private void checkEntryWasSent(Address leader, long index) {
+        Violation.unless(
+                group.size() == 1 || group.hasScriptedMembers() || logs.wasSent(index),
+                Property.LEADER_COMPLETENESS,
+                Property.STATE_MACHINE_SAFETY,
+                () -> leader + " treats index " + index + " as committed, but no server has sent an entry with this"
+                        + " index in an AppendEntries. So a majority cannot have this entry.");
     }
 
     /** The leader, and the followers that have confirmed {@code index} to it in {@code term}. */

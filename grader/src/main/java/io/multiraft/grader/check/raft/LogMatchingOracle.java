@@ -10,8 +10,10 @@ import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Checks the Log Matching Property on all entries in AppendEntries requests: entries with the same index and term
@@ -34,6 +36,13 @@ final class LogMatchingOracle extends RaftOracle {
     /** For each leader's term: the terms of the entries in the leader's log, by index, as far as they were sent. */
     private final Map<Long, Map<Long, Long>> leaderLogs = new HashMap<>();
 
+    private final Set<Long> sentIndices = new HashSet<>();
+
+    /** Whether any server has sent an entry with this index. */
+    boolean wasSent(long index) {
+        return sentIndices.contains(index);
+    }
+
     /** The term of the entry at {@code index} in the log of the leader of {@code leaderTerm}, if it is known. */
     OptionalLong entryTermInLogOf(long leaderTerm, long index) {
         Long found = leaderLogs.getOrDefault(leaderTerm, Map.of()).get(index);
@@ -47,6 +56,7 @@ final class LogMatchingOracle extends RaftOracle {
         long prevTerm = UNKNOWN;
         for (LogEntry entry : request.getEntriesList()) {
             index++;
+            sentIndices.add(index);
             checkTermOrder(message, request, index, prevTerm, entry.getTerm());
             recordLeaderEntry(message.from(), leaderLog, request.getTerm(), index, entry.getTerm());
             checkSameEntry(message.from(), index, prevTerm, entry);

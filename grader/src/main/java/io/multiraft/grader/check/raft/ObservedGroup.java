@@ -23,6 +23,7 @@ final class ObservedGroup extends RaftOracle {
     private final Map<Long, Address> leaders = new HashMap<>();
     private long leaderTerm;
     private long highestTerm;
+    private boolean hasScriptedMembers;
 
     ObservedGroup(int size) {
         this.size = size;
@@ -30,6 +31,15 @@ final class ObservedGroup extends RaftOracle {
 
     int size() {
         return size;
+    }
+
+    /** Whether scripted peers take part in replication. The oracles do not see what these peers send and apply. */
+    boolean hasScriptedMembers() {
+        return hasScriptedMembers;
+    }
+
+    void recordScriptedMember() {
+        hasScriptedMembers = true;
     }
 
     int majority() {

@@ -25,6 +25,7 @@ import java.util.Optional;
  */
 public final class RaftMonitor implements Observer {
 
+    private final Simulation simulation;
     private final ObservedGroup group;
     private final CommitOracle commits;
     private final RaftTriggerEvents triggerEvents;
@@ -40,6 +41,7 @@ public final class RaftMonitor implements Observer {
      * @param checkDurability whether to check that acknowledged state survives a crash; true from step 1C on
      */
     public RaftMonitor(Simulation simulation, int members, boolean checkDurability) {
+        this.simulation = simulation;
         group = new ObservedGroup(members);
         LogMatchingOracle logs = new LogMatchingOracle();
         AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
@@ -49,7 +51,8 @@ public final class RaftMonitor implements Observer {
         triggerEvents = new RaftTriggerEvents(simulation, group);
         VoteOracle votes = new VoteOracle();
         TermOracle terms = new TermOracle();
-        durabilityListeners = new RaftOracle[] {votes, terms, recovery, commits};
+        SnapshotOracle snapshots = new SnapshotOracle(applies);
+        durabilityListeners = new RaftOracle[] {votes, terms, recovery, commits, snapshots};
         oracles = List.of(
                 group,
                 votes,
@@ -62,6 +65,7 @@ public final class RaftMonitor implements Observer {
                 recovery,
                 commits,
                 applies,
+                snapshots,
                 triggerEvents);
         simulation
                 .faults()
@@ -194,7 +198,15 @@ public final class RaftMonitor implements Observer {
 
     @Override
     public void onDeliver(Message message) {
+        boolean isSnapshot = message.methodName().equals("InstallSnapshot");
+        if ((isSnapshot || message.methodName().equals("AppendEntries")) && simulation.isScripted(message.from())) {
+            group.recordScriptedMember();
+        }
         if (!message.isReply()) {
+            if (isSnapshot) {
+                InstallSnapshotRequest request = message.parse(InstallSnapshotRequest.parser());
+                oracles.forEach(oracle -> oracle.onDelivered(message, request));
+            }
             return;
         }
         Message requestMessage = message.request();

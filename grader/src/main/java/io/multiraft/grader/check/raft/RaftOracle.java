@@ -39,6 +39,8 @@ abstract class RaftOracle {
 
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {}
 
+    void onDelivered(Message message, InstallSnapshotRequest request) {}
+
     void onDelivered(Message message, RequestVoteRequest request, RequestVoteReply reply) {}
 
     void onDelivered(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {}
