@@ -220,7 +220,10 @@ final class TestRunner {
         } else if (thrown instanceof VirtualMachineError) {
             return crash(session, totals, "the node's code threw " + thrown + location(thrown));
         } else if (CodeUnderTest.hasThrown(List.of(thrown.getStackTrace()))) {
-            return crash(session, totals, "the code under test threw " + CodeUnderTest.describe(ThrowableSummary.of(thrown)));
+            return crash(
+                    session,
+                    totals,
+                    "the code under test threw " + CodeUnderTest.describe(ThrowableSummary.of(thrown)));
         }
         return new RunOutcome.GraderError(totals, thrown + location(thrown));
     }

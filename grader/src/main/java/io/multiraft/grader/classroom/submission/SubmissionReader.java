@@ -54,7 +54,8 @@ final class SubmissionReader {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
                     "a file or folder of the submission cannot be opened: "
-                            + Objects.requireNonNullElse(e.getReason(), e.getClass().getSimpleName()));
+                            + Objects.requireNonNullElse(
+                                    e.getReason(), e.getClass().getSimpleName()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

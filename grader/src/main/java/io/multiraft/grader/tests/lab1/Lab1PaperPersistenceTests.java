@@ -191,7 +191,10 @@ final class Lab1PaperPersistenceTests {
         return term <= 1
                 ? n1.requestVote(candidate, term, 0, 0)
                 : n1.requestVote(
-                        candidate, term, n1.random().nextInt(1, 100), n1.random().nextLong(1, term));
+                        candidate,
+                        term,
+                        n1.random().nextInt(1, 100),
+                        n1.random().nextLong(1, term));
     }
 
     /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
