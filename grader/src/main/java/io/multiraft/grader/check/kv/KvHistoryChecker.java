@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.ExplainedHistory;
@@ -9,6 +10,7 @@ import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.TimeFormat;
 import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -42,6 +44,10 @@ public final class KvHistoryChecker {
     private final History<KvModel.Input, KvModel.Output> history = new History<>();
     private final Map<Integer, KvCommand> pendingCommands = new HashMap<>();
     private final Map<String, Set<String>> acknowledgedTokens = new HashMap<>();
+
+    /** For each key, the total size of the values in all commands so far. The key's value cannot be longer. */
+    private final Map<ByteString, Long> sentBytesByKey = new HashMap<>();
+
     private long completedCount;
     private Optional<String> lastReadValue = Optional.empty();
 
@@ -61,6 +67,7 @@ public final class KvHistoryChecker {
     public int recordCall(int client, KvCommand command, long nowMicros) {
         int operation = history.recordCall(client, input(command), nowMicros);
         pendingCommands.put(operation, command);
+        sentBytesByKey.merge(command.getKey(), (long) command.getValue().size(), Long::sum);
         return operation;
     }
 
@@ -71,6 +78,9 @@ public final class KvHistoryChecker {
             return; // the command may still be executed, so the operation stays pending in the history
         }
         history.recordReturn(operation, Optional.of(output(result)), nowMicros);
+        if (result instanceof KvResult.TooLarge) {
+            checkMayExceedLimit(command);
+        }
         completedCount++;
         String key = text(command.getKey().toByteArray());
         if (command.getOperation() == Operation.GET) {
@@ -87,6 +97,24 @@ public final class KvHistoryChecker {
             acknowledgedTokens
                     .computeIfAbsent(key, each -> new LinkedHashSet<>())
                     .addAll(tokens(text(command.getValue().toByteArray())));
+        }
+    }
+
+    /**
+     * Checks that the store may reject {@code command} as too large. {@link KvModel} accepts a rejection in every
+     * state, so without this check a store that rejects all commands would be linearizable.
+     */
+    private void checkMayExceedLimit(KvCommand command) {
+        KvLimits limits = KvLimits.DEFAULT;
+        long maxValueBytes = command.getOperation() == Operation.APPEND
+                ? sentBytesByKey.get(command.getKey())
+                : command.getValue().size();
+        if (command.getKey().size() <= limits.maxKeyBytes() && maxValueBytes <= limits.maxValueBytes()) {
+            throw new Violation(
+                    Property.LINEARIZABILITY,
+                    "A client got the result TOO_LARGE for " + new KvModel().describe(input(command), Optional.empty())
+                            + ", but this command exceeds no limit. Keys may have " + limits.maxKeyBytes()
+                            + " bytes, and values may have " + limits.maxValueBytes() + " bytes.");
         }
     }
 

@@ -8,9 +8,11 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.ExplainedHistory;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,27 @@ class KvHistoryCheckerTest {
                             .extracting(ExplainedHistory.ExplainedOperation::text)
                             .containsExactly("get(x) -> no such key"));
         });
+    }
+
+    @Test
+    void tooLargeIsAViolationIfTheCommandExceedsNoLimit() {
+        for (Operation operation : List.of(Operation.GET, Operation.PUT, Operation.APPEND, Operation.DELETE)) {
+            assertThatThrownBy(() -> recordOperation(1, operation, "x", "", new KvResult.TooLarge(0)))
+                    .isInstanceOf(Violation.class)
+                    .hasMessageContaining("exceeds no limit");
+        }
+    }
+
+    @Test
+    void tooLargeIsAllowedIfTheKeyOrTheResultingValueMayExceedItsLimit() {
+        KvResult tooLarge = new KvResult.TooLarge(0);
+        String longestValue = "v".repeat(KvLimits.DEFAULT.maxValueBytes());
+        recordOperation(1, Operation.GET, "k".repeat(KvLimits.DEFAULT.maxKeyBytes() + 1), "", tooLarge);
+        recordOperation(1, Operation.PUT, "x", longestValue + "v", tooLarge);
+        recordOperation(1, Operation.PUT, "y", longestValue, new KvResult.GaveUp("no reply"));
+        recordOperation(1, Operation.APPEND, "y", "v", tooLarge);
+
+        checker.checkLinearizable();
     }
 
     @Test
