@@ -9,6 +9,9 @@ import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.timeline.TimelinePage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -191,7 +194,7 @@ public final class Grading {
 
     private List<UnwrittenMethod> unwrittenMethods(PlannedTest planned) {
         TestCase test = planned.test();
-        return planned.reasonNotRun().isPresent()
+        return planned.outcomeWithoutRun().orElse(null) instanceof RunOutcome.NotRun
                 ? List.of()
                 : compiler.unwrittenMethods(planned.choice(), Layer.usedBy(test.lab()), test.step());
     }
@@ -202,9 +205,8 @@ public final class Grading {
         for (TestCase test : tests) {
             Tally tally = new Tally(planner.plan(test));
             tallies.put(test, tally);
-            if (tally.planned().reasonNotRun().isPresent()) {
-                String reason = tally.planned().reasonNotRun().get();
-                tally.add(0, new RunOutcome.NotRun(reason));
+            if (tally.planned().outcomeWithoutRun().isPresent()) {
+                tally.add(0, tally.planned().outcomeWithoutRun().get());
                 continue;
             }
             long runs = test.runs();
@@ -308,8 +310,13 @@ public final class Grading {
     public RunOutcome replay(TestCase test, RunInput input, Path traceFile, List<String> jvmOptions) {
         traceFile.toAbsolutePath().getParent().toFile().mkdirs();
         PlannedTest planned = planner.plan(test);
-        if (planned.reasonNotRun().isPresent()) {
-            return new RunOutcome.NotRun(planned.reasonNotRun().get());
+        if (planned.outcomeWithoutRun().isPresent()) {
+            try {
+                Files.writeString(traceFile, ""); // there is no run, so the trace is empty
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return planned.outcomeWithoutRun().get();
         }
         try (WorkerPool worker = new WorkerPool(1, jvmOptions)) {
             return worker.execute(new RunRequest.TracedRun(

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
@@ -33,11 +32,12 @@ final class LowerLabResults {
      *
      * @param problems for each step, why it does not pass; an empty text if it passes. If there are no compiled
      *     classes, the only entry says why, and its key is empty
-     * @param failedSteps steps that do not pass although they are started
+     * @param nextTask the first task that is still to be done, if each step either passes or is not started; otherwise
+     *     an empty text
      */
     record LabResult(
             @JsonProperty("steps") Map<String, String> problems,
-            @JsonProperty("broken") Set<String> failedSteps) {
+            @JsonProperty("task") String nextTask) {
 
         /**
          * The first step that does not pass, and why; empty if there is none. Only the steps in {@code requiredSteps}
@@ -52,11 +52,6 @@ final class LowerLabResults {
                     .map(step ->
                             step.getKey().equals(ALL_STEPS) ? step.getValue() : step.getKey() + " " + step.getValue())
                     .findFirst();
-        }
-
-        /** Whether every step passes or is not started yet. */
-        boolean hasNoFailedSteps() {
-            return failedSteps.isEmpty();
         }
     }
 
@@ -102,13 +97,13 @@ final class LowerLabResults {
         } catch (ImplementationException e) {
             String what =
                     e.kind() == ImplementationException.Kind.CODE ? "your code does not compile" : "it does not exist";
-            return new LabResult(Map.of(ALL_STEPS, what), Set.of(ALL_STEPS));
+            return new LabResult(Map.of(ALL_STEPS, what), /* nextTask= */ "");
         }
         return results.computeIfAbsent(classes, key -> loadOrGrade(layer, choice, key));
     }
 
     private LabResult loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
-        Path file = Path.of(classes.folder()).resolve("verdict-" + layer.label() + fileSuffix);
+        Path file = Path.of(classes.folder()).resolve("result-" + layer.label() + fileSuffix);
         if (Files.exists(file)) {
             return Json.read(file, LabResult.class);
         }
@@ -119,7 +114,7 @@ final class LowerLabResults {
 
     private static LabResult of(GradeReport report) {
         Map<String, String> problems = new TreeMap<>();
-        Set<String> failedSteps = new TreeSet<>();
+        boolean hasFailedStep = false;
         for (GradeReport.Lab lab : report.labs()) {
             for (GradeReport.Step step : lab.steps()) {
                 problems.put(
@@ -128,11 +123,21 @@ final class LowerLabResults {
                                 ? "is not started"
                                 : firstProblem(step.tests()));
                 if (step.status() != GradeReport.Status.PASSED && step.status() != GradeReport.Status.NOT_STARTED) {
-                    failedSteps.add(step.step());
+                    hasFailedStep = true;
                 }
             }
         }
-        return new LabResult(problems, failedSteps);
+        return new LabResult(problems, hasFailedStep ? "" : firstTask(report));
+    }
+
+    private static String firstTask(GradeReport report) {
+        return report.labs().stream()
+                .flatMap(lab -> lab.steps().stream())
+                .flatMap(step -> step.tests().stream())
+                .filter(test -> test.status() == GradeReport.Status.NOT_STARTED)
+                .findFirst()
+                .map(test -> test.failure().message())
+                .orElse("");
     }
 
     private static String firstProblem(List<GradeReport.Test> tests) {

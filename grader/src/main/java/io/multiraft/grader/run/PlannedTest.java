@@ -10,6 +10,7 @@ import java.util.Optional;
  *
  * @param choice implementation of each layer
  * @param classes compiled classes of these layers; empty if the test is not run
- * @param reasonNotRun why the test cannot be run; empty if it can
+ * @param outcomeWithoutRun the outcome of a test that cannot be run; empty if it can be run
  */
-record PlannedTest(TestCase test, ImplementationChoice choice, CompiledLayers classes, Optional<String> reasonNotRun) {}
+record PlannedTest(
+        TestCase test, ImplementationChoice choice, CompiledLayers classes, Optional<RunOutcome> outcomeWithoutRun) {}

@@ -113,7 +113,10 @@ public sealed interface RunOutcome {
         }
     }
 
-    /** A run reached code that is still to be written; {@code message} says what this code must do. */
+    /**
+     * A run reached code that is still to be written; {@code message} says what this code must do. {@code run} is null
+     * if the test was not run, because the tests of a lower lab have reached such code.
+     */
     record NotStarted(RunTotals totals, String message, LastRun run) implements RunOutcome {
         @Override
         public GradeReport.Status status() {
@@ -127,7 +130,7 @@ public sealed interface RunOutcome {
 
         @Override
         public Optional<LastRun> lastRun() {
-            return Optional.of(run);
+            return Optional.ofNullable(run);
         }
     }
 

@@ -60,10 +60,10 @@ final class TestPlanner {
             choice = choice.with(
                     layer, layer.belongsTo(test.lab()) ? requested.of(layer) : implementationOfLowerLayer(layer, test));
         }
-        Optional<String> reasonNotRun = reasonNotRun(test, choice);
+        Optional<RunOutcome> outcomeWithoutRun = outcomeWithoutRun(test, choice);
         CompiledLayers classes =
-                reasonNotRun.isPresent() ? new CompiledLayers(Map.of()) : compiler.compile(choice, layers);
-        return new PlannedTest(test, choice, classes, reasonNotRun);
+                outcomeWithoutRun.isPresent() ? new CompiledLayers(Map.of()) : compiler.compile(choice, layers);
+        return new PlannedTest(test, choice, classes, outcomeWithoutRun);
     }
 
     private String implementationOfLowerLayer(Layer layer, TestCase test) {
@@ -91,16 +91,21 @@ final class TestPlanner {
         return raft.equals(REFERENCE) ? requested.defaultImplementation() : raft;
     }
 
-    /** Why the test cannot be run; empty if it can. Reads cannot be tested on a Raft that fails the tests of lab 1. */
-    private Optional<String> reasonNotRun(TestCase test, ImplementationChoice choice) {
+    /**
+     * The outcome of a test that cannot be run; empty if it can. Reads are tested only on a Raft that passes all steps
+     * of lab 1. A step that is not started does not pass, because any code can throw a {@code TodoException}.
+     */
+    private Optional<RunOutcome> outcomeWithoutRun(TestCase test, ImplementationChoice choice) {
         String raft = choice.of(Layer.RAFT);
         if (!test.step().equals(READ_INDEX_STEP) || raft.equals(REFERENCE)) {
             return Optional.empty();
         }
         LowerLabResults.LabResult result = lowerLabs.resultOf(Layer.RAFT, raft);
-        return result.hasNoFailedSteps()
-                ? Optional.empty()
-                : result.firstProblem(/* requiredSteps= */ null)
-                        .map(problem -> READ_INDEX_STEP + " needs your own Raft to pass lab 1 first, but " + problem);
+        if (!result.nextTask().isEmpty()) {
+            return Optional.of(new RunOutcome.NotStarted(RunTotals.NONE, result.nextTask(), /* run= */ null));
+        }
+        return result.firstProblem(/* requiredSteps= */ null)
+                .map(problem -> new RunOutcome.NotRun(
+                        READ_INDEX_STEP + " needs your own Raft to pass lab 1 first, but " + problem));
     }
 }

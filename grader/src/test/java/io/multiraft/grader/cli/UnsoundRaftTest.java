@@ -74,6 +74,22 @@ class UnsoundRaftTest {
     }
 
     @Test
+    void step2DIsNotRunWhileAStepOfLab1IsNotStarted() throws IOException {
+        Path lab1 = folder.resolve("repo/lab1-raft/src/main/java/io/multiraft/lab1");
+        copy("lab1", lab1); // without the bug
+        Path node = lab1.resolve("RaftNode.java");
+        // the test of 2D never compacts the log, so it would pass
+        String method = "public void compact(long index) {";
+        String todo = "if (index >= 0) { throw new io.multiraft.node.TodoException(\"1D\", \"compact the log\"); }";
+        Files.writeString(node, Files.readString(node).replace(method, method + todo));
+
+        JsonNode step = grade(READ_TEST).at("/labs/0/steps/0");
+
+        assertThat(step.get("status").asText()).isEqualTo("not-started");
+        assertThat(step.at("/tests/0/failure/message").asText()).isEqualTo("1D: compact the log");
+    }
+
+    @Test
     void anExplicitlyChosenRaftIsUsedAndReportedAsFaulty() throws IOException {
         JsonNode test = grade(RANDOM_TEST, "--raft", repository).at("/labs/0/steps/0/tests/0");
 
