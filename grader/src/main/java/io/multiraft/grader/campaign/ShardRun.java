@@ -74,7 +74,7 @@ public final class ShardRun extends StoreRun {
         ShardOptions options =
                 ShardOptions.DEFAULT.withService(serviceOptions()).withChunkBytes((int) schedule.workload(CHUNK_BYTES));
         this.system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        this.garbageChecker = new GarbageChecker(system.configs());
+        this.garbageChecker = new GarbageChecker(simulation, system.configs(), system::bucketOf);
         this.changes = new ConfigChanges(schedule, system);
     }
 
@@ -112,7 +112,7 @@ public final class ShardRun extends StoreRun {
 
     @Override
     void beforeTokenIsWritten(String token, ByteString key) {
-        garbageChecker.addToken(token, key, system.bucketOf(key));
+        garbageChecker.addToken(token, key);
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

@@ -21,6 +21,7 @@ import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.harness.ShardHarness;
 import io.multiraft.grader.harness.TrackedKeys;
+import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.ScriptedPeer;
@@ -77,6 +78,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final Map<Address, Long> gidByServer = new HashMap<>();
     private final KnownConfigs configs = new KnownConfigs();
     private final TrackedKeys trackedKeys;
+    private final WrittenRecords writtenRecords;
     private final BucketOracle bucketOracle;
     private final ShardTriggerEvents triggerEvents;
     private final LastHandoverMessages lastHandoverMessages = new LastHandoverMessages();
@@ -92,6 +94,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         this.topology = topology;
         this.options = options;
         this.trackedKeys = new TrackedKeys(topology.nBuckets());
+        this.writtenRecords = new WrittenRecords(trackedKeys);
         simulation.addObserver(configs);
         this.configServers = createGroup("config", "cfg", topology.configServers());
         for (long gid : topology.gids()) {
@@ -158,7 +161,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                                 group.servers(),
                                 configServers.servers(),
                                 options,
-                                trackedKeys))));
+                                trackedKeys,
+                                writtenRecords))));
     }
 
     /** Adds a client under test. */

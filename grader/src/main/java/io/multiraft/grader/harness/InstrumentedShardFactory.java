@@ -10,6 +10,7 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
+import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
@@ -46,12 +47,18 @@ final class InstrumentedShardFactory implements ShardFactory {
     private final ShardFactory delegate;
     private final Consumer<NodeEffect> report;
     private final TrackedKeys keys;
+    private final WrittenRecords records;
     private MemberWrapper member;
 
-    InstrumentedShardFactory(ShardFactory delegate, Consumer<NodeEffect> report, TrackedKeys keys) {
+    /** The key of the Put or Append that the store is executing; empty at all other times. */
+    private Optional<ByteString> keyBeingWritten = Optional.empty();
+
+    InstrumentedShardFactory(
+            ShardFactory delegate, Consumer<NodeEffect> report, TrackedKeys keys, WrittenRecords records) {
         this.delegate = delegate;
         this.report = report;
         this.keys = keys;
+        this.records = records;
     }
 
     @Override
@@ -78,6 +85,12 @@ final class InstrumentedShardFactory implements ShardFactory {
         report.accept(new NodeEffect.Report(KvHarness.STATE, hash, index));
     }
 
+    /** Registers {@link WrittenRecords#TASK}. Call this after the server has started. */
+    void registerTask(Services services) {
+        services.handleTask(
+                WrittenRecords.TASK, (ignored, reply) -> reply.send(records.findIn(member.service.state())));
+    }
+
     /** Reports each write that the store executes. */
     private final class ReportingStore extends StoreWrapper {
 
@@ -92,7 +105,10 @@ final class InstrumentedShardFactory implements ShardFactory {
             }
             Map<ByteString, ExecutedWrite.StoredValue> before = new LinkedHashMap<>();
             keys.trackAndListBucket(command.getKey()).forEach(key -> before.put(key, storedValue(key, state)));
+            keyBeingWritten =
+                    command.getOperation() == Operation.DELETE ? Optional.empty() : Optional.of(command.getKey());
             ExecutionResult result = super.execute(command, state);
+            keyBeingWritten = Optional.empty();
             ExecutedWrite write = new ExecutedWrite(command, before, storedValue(command.getKey(), state));
             report.accept(new NodeEffect.Report(ShardHarness.EXECUTED, 0, write));
             return result;
@@ -105,10 +121,11 @@ final class InstrumentedShardFactory implements ShardFactory {
         }
     }
 
-    /** Wraps the shard server under test, and records whether it was started. */
-    private static final class MemberWrapper implements ShardMember {
+    /** Wraps the shard server under test, and records whether it was started and what its store writes. */
+    private final class MemberWrapper implements ShardMember {
         private final ShardMember delegate;
         private boolean isStarted;
+        private ReplicatedService service;
 
         MemberWrapper(ShardMember delegate) {
             this.delegate = delegate;
@@ -116,12 +133,15 @@ final class InstrumentedShardFactory implements ShardFactory {
 
         @Override
         public Application<?> application() {
-            return delegate.application();
+            return new PutObservingApplication<>(
+                    delegate.application(),
+                    (stateKey, value) -> keyBeingWritten.ifPresent(key -> records.add(key, stateKey, value)));
         }
 
         @Override
         public void start(NodeContext context, ReplicatedService service, ConfigClient config) {
             delegate.start(context, service, config);
+            this.service = service;
             isStarted = true;
         }
 

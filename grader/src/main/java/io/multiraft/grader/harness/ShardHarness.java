@@ -23,6 +23,7 @@ public final class ShardHarness {
      *
      * @param members addresses of the group
      * @param keys the keys whose values are reported with each write
+     * @param records collects the records that the writes of clients put into the state
      */
     public static NodeRuntime.NodeFactory serverFactory(
             Implementations implementations,
@@ -30,15 +31,21 @@ public final class ShardHarness {
             List<Address> members,
             List<Address> configServers,
             ShardOptions options,
-            TrackedKeys keys) {
+            TrackedKeys keys,
+            WrittenRecords records) {
         return report -> {
-            InstrumentedShardFactory shard = new InstrumentedShardFactory(implementations.shard(), report, keys);
+            InstrumentedShardFactory shard =
+                    new InstrumentedShardFactory(implementations.shard(), report, keys, records);
             ShardLayers layers = new ShardLayers(
                     new InstrumentedRaftFactory(implementations.raft(), report, shard::afterChange),
                     implementations.service(),
                     implementations.kvStore(),
                     shard);
-            return new ShardServer(layers, gid, members, configServers, options);
+            ShardServer server = new ShardServer(layers, gid, members, configServers, options);
+            return (context, services) -> {
+                server.start(context, services);
+                shard.registerTask(services);
+            };
         };
     }
 }

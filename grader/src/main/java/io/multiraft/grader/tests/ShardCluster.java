@@ -70,7 +70,7 @@ public final class ShardCluster extends SystemUnderTest {
             ShardOptions options) {
         super(simulation);
         system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        garbageChecker = new GarbageChecker(system.configs());
+        garbageChecker = new GarbageChecker(simulation, system.configs(), system::bucketOf);
         configServers = ServerGroup.oneOfSeveral(simulation, system.configServers());
         system.groups().forEach((gid, group) -> groups.put(gid, ServerGroup.oneOfSeveral(simulation, group)));
         simulation.addObserver(new Observer() {
@@ -235,7 +235,7 @@ public final class ShardCluster extends SystemUnderTest {
     /** Returns a new value for {@code key} that differs from all other values in this run. */
     public String uniqueValue(String key) {
         String value = "p0." + ++valueCount + ";";
-        garbageChecker.addToken(value, bytesOf(key), bucketOf(bytesOf(key)));
+        garbageChecker.addToken(value, bytesOf(key));
         return value;
     }
 

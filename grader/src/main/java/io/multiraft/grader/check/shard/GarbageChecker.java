@@ -2,49 +2,59 @@
 package io.multiraft.grader.check.shard;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Finds values that a server still stores although its group no longer owns their bucket. Every value of a run contains
- * a token, that is, a unique text by which this class recognises the value in the storage of a server.
+ * a token, that is, a unique text by which this class recognises the value in the storage of a server. A server
+ * may encode its values, so it is also asked which of the {@link WrittenRecords} its state contains.
  */
 public final class GarbageChecker {
     private static final Pattern TOKEN = Pattern.compile("p?\\d+\\.\\d+;");
     private static final String KEYSPACE = "data";
 
-    private record KeyInBucket(ByteString key, int bucket) {}
+    /** How long to wait for the result of {@link WrittenRecords#TASK}; the server may be busy with its disk. */
+    private static final long TASK_TIMEOUT_MICROS = 1_000_000;
 
+    private final Simulation simulation;
     private final KnownConfigs configs;
-    private final Map<String, KeyInBucket> keysByToken = new HashMap<>();
+    private final ToIntFunction<ByteString> bucketOf;
+    private final Map<String, ByteString> keysByToken = new HashMap<>();
 
     /** Creates a checker that does not know any values yet. */
-    public GarbageChecker(KnownConfigs configs) {
+    public GarbageChecker(Simulation simulation, KnownConfigs configs, ToIntFunction<ByteString> bucketOf) {
+        this.simulation = simulation;
         this.configs = configs;
+        this.bucketOf = bucketOf;
     }
 
     /** Adds a token, such as {@code p3.17;}, which occurs only in a value of {@code key}. */
-    public void addToken(String token, ByteString key, int bucket) {
-        keysByToken.put(token, new KeyInBucket(key, bucket));
+    public void addToken(String token, ByteString key) {
+        keysByToken.put(token, key);
     }
 
     /**
      * Describes the first value that a server of the groups {@code gids} stores although its group does not own the
-     * value's bucket; empty if there is none.
+     * value's bucket; empty if there is none. May advance the simulation.
      *
      * @param serversOf returns the servers of a group
      */
     public Optional<String> findGarbage(Iterable<Long> gids, LongFunction<List<SimNode>> serversOf) {
         for (long gid : gids) {
             for (SimNode server : serversOf.apply(gid)) {
-                Optional<String> found = findGarbage(gid, server);
+                Optional<String> found = findToken(gid, server).or(() -> findWrittenRecord(gid, server));
                 if (found.isPresent()) {
                     return found;
                 }
@@ -53,20 +63,38 @@ public final class GarbageChecker {
         return Optional.empty();
     }
 
-    private Optional<String> findGarbage(long gid, SimNode server) {
+    private Optional<String> findToken(long gid, SimNode server) {
         for (ByteString stored :
                 server.currentImage().toMap().getOrDefault(KEYSPACE, Map.of()).values()) {
             Matcher tokens = TOKEN.matcher(stored.toString(StandardCharsets.ISO_8859_1));
             while (tokens.find()) {
-                KeyInBucket found = keysByToken.get(tokens.group());
-                if (found != null && configs.ownerOf(found.bucket()) != gid) {
-                    return Optional.of(server + " of group " + gid + " still stores " + tokens.group()
-                            + ", a value of key \"" + found.key().toStringUtf8() + "\" in bucket " + found.bucket()
-                            + ". Owners of bucket " + found.bucket() + ": "
-                            + configs.describeOwners(found.bucket()) + ".");
+                ByteString key = keysByToken.get(tokens.group());
+                if (key != null && !owns(gid, key)) {
+                    return Optional.of(describe(gid, server, tokens.group() + ", a value of", key));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<String> findWrittenRecord(long gid, SimNode server) {
+        List<ByteString> results = new ArrayList<>();
+        simulation.submit(server.address(), WrittenRecords.TASK, ByteString.EMPTY, results::add);
+        simulation.runUntil(simulation.nowMicros() + TASK_TIMEOUT_MICROS, () -> !results.isEmpty() || !server.isUp());
+        return results.stream()
+                .flatMap(result -> WrittenRecords.clientKeys(result).stream())
+                .filter(key -> !owns(gid, key))
+                .findFirst()
+                .map(key -> describe(gid, server, "a record that was written for", key));
+    }
+
+    private boolean owns(long gid, ByteString key) {
+        return configs.ownerOf(bucketOf.applyAsInt(key)) == gid;
+    }
+
+    private String describe(long gid, SimNode server, String what, ByteString key) {
+        int bucket = bucketOf.applyAsInt(key);
+        return server + " of group " + gid + " still stores " + what + " key \"" + key.toStringUtf8() + "\" in bucket "
+                + bucket + ". Owners of bucket " + bucket + ": " + configs.describeOwners(bucket) + ".";
     }
 }

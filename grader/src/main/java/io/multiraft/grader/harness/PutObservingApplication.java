@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.harness;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.service.Application;
+import io.multiraft.service.ExecutionResult;
+import io.multiraft.service.State;
+import io.multiraft.service.StateReader;
+import io.multiraft.storage.Cursor;
+import io.multiraft.storage.StoredRecord;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Passes all calls on to an application, and shows each record that it puts into its state to {@code onPut}. */
+record PutObservingApplication<C>(Application<C> application, BiConsumer<ByteString, ByteString> onPut)
+        implements Application<C> {
+
+    @Override
+    public C decode(ByteString command) {
+        return application.decode(command);
+    }
+
+    @Override
+    public ExecutionResult execute(C command, State state) {
+        return application.execute(command, new ObservedState(state, onPut));
+    }
+
+    @Override
+    public ByteString read(C command, StateReader state) {
+        return application.read(command, state);
+    }
+
+    @Override
+    public long sessionScope(C command) {
+        return application.sessionScope(command);
+    }
+
+    @Override
+    public void stateReplaced(StateReader state) {
+        application.stateReplaced(state);
+    }
+
+    private record ObservedState(State state, BiConsumer<ByteString, ByteString> onPut) implements State {
+
+        @Override
+        public Optional<ByteString> get(ByteString key) {
+            return state.get(key);
+        }
+
+        @Override
+        public Cursor scan(ByteString from, ByteString to) {
+            return state.scan(from, to);
+        }
+
+        @Override
+        public Cursor sessions(long scope, ByteString from) {
+            return state.sessions(scope, from);
+        }
+
+        @Override
+        public void put(ByteString key, ByteString value) {
+            state.put(key, value);
+            onPut.accept(key, value);
+        }
+
+        @Override
+        public void delete(ByteString key) {
+            state.delete(key);
+        }
+
+        @Override
+        public void deleteRange(ByteString from, ByteString to) {
+            state.deleteRange(from, to);
+        }
+
+        @Override
+        public void mergeSession(long scope, StoredRecord session) {
+            state.mergeSession(scope, session);
+        }
+
+        @Override
+        public void dropSessions(long scope) {
+            state.dropSessions(scope);
+        }
+    }
+}
