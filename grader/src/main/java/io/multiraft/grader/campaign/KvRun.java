@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import io.multiraft.grader.check.kv.LogGrowthChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.KvHarness;
@@ -22,9 +23,13 @@ public final class KvRun extends StoreRun {
     /** Name of the workload parameter that says whether each {@link GraderClient} retries its commands. */
     public static final String RETRY_COMMANDS = "retryCommands";
 
+    /** Name of the optional workload parameter that is 1 if reads must not go through the log. */
+    public static final String CHECK_READS_BYPASS_LOG = "readsBypassLog";
+
+    private final LogGrowthChecker logGrowth = new LogGrowthChecker();
     private final Implementations implementations;
     private final ReplicaGroup group;
-    private long readIndexRequests;
+    private long readIndices;
 
     /** Creates a run without starting it. */
     public KvRun(Schedule schedule, Implementations implementations) {
@@ -33,12 +38,13 @@ public final class KvRun extends StoreRun {
         this.group = ReplicaGroup.createObserved(
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
         simulation.addObserver(new StateOracle());
+        simulation.addObserver(logGrowth);
         simulation.addObserver(new Observer() {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {
                 boolean isReadIndex = effect instanceof NodeEffect.Report report
                         && report.kind().equals(KvHarness.READ_INDEX);
-                readIndexRequests += isReadIndex ? 1 : 0;
+                readIndices += isReadIndex ? 1 : 0;
             }
         });
     }
@@ -79,9 +85,18 @@ public final class KvRun extends StoreRun {
     }
 
     @Override
+    void checkFinalState() {
+        super.checkFinalState();
+        if (schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0) {
+            logGrowth.checkReadsBypassLog(
+                    group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
+        }
+    }
+
+    @Override
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
-        coverage.put("readIndexRequests", readIndexRequests);
+        coverage.put("readIndices", readIndices);
         return coverage;
     }
 }

@@ -98,6 +98,9 @@ public final class KvSchedules {
         workload.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         workload.put(RaftRun.PAYLOAD_BYTES, random.chancePermille(300) ? 300L : 512L << 10);
         workload.put(RaftRun.CHECK_DURABILITY, profile.hasCrashes() ? 1L : 0L);
+        if (profile.isReadHeavy()) {
+            workload.put(KvRun.CHECK_READS_BYPASS_LOG, 1L);
+        }
         return workload;
     }
 }

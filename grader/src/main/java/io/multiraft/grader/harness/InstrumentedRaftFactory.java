@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 
 /**
  * Wraps the Raft implementation under test and the service on top of it. Reports to the observers of the run which
- * entries are applied, which snapshots are installed, up to where logs are compacted, when the service requests a read
+ * entries are applied, which snapshots are installed, up to where logs are compacted, when the service gets a read
  * index, and which entries the service had already applied when it booted.
  */
 final class InstrumentedRaftFactory implements RaftFactory {
-    /** Report that the service has requested a read index. */
+    /** Report that Raft has passed a read index to the service. */
     static final String READ_INDEX = "readIndex";
 
     private final RaftFactory delegate;
@@ -113,8 +113,12 @@ final class InstrumentedRaftFactory implements RaftFactory {
 
         @Override
         public void readIndex(Consumer<ReadIndex> onResult) {
-            reportIndex(READ_INDEX, 0); // only the request is reported; the read index is not known yet
-            raft.readIndex(onResult);
+            raft.readIndex(result -> {
+                if (result instanceof ReadIndex.Ready ready) {
+                    reportIndex(READ_INDEX, ready.index());
+                }
+                onResult.accept(result);
+            });
         }
     }
 }

@@ -35,7 +35,7 @@ public final class KvHarness {
     /** Number of entries between two {@link #STATE} reports. */
     private static final long REPORT_INTERVAL = 4;
 
-    /** Report that the service has requested a read index, to execute a read without a log entry. */
+    /** Report that the service has got a read index, to execute a read without a log entry. */
     public static final String READ_INDEX = InstrumentedRaftFactory.READ_INDEX;
 
     private KvHarness() {}

@@ -135,8 +135,8 @@ public final class KvCluster extends ServerGroup {
         historyChecker.checkLinearizable();
     }
 
-    /** Number of read indices that the servers have requested from Raft so far. */
-    public int readIndexRequests() {
+    /** Number of read indices that the servers have got from Raft so far. */
+    public int readIndexCount() {
         return reportCounts.getOrDefault(KvHarness.READ_INDEX, 0);
     }
 

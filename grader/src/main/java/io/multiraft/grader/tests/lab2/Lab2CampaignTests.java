@@ -49,7 +49,7 @@ final class Lab2CampaignTests {
             title = "reads without log writes are linearizable under random faults",
             runs = 500,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "readIndexRequests>=20"})
+            requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "readIndices>=20"})
     void readsAreLinearizableUnderRandomFaults(KvTrial trial) {
         trial.runRandomSchedule(KvProfile.READS);
     }

@@ -450,9 +450,9 @@ final class Lab2ReadTests {
             cluster.awaitAllCaughtUp();
         }
         cluster.expect(
-                cluster.readIndexRequests() > 0,
+                cluster.readIndexCount() > 0,
                 Property.SIZE_BUDGET,
-                "The service must use a read index for reads instead of the log, but it never requested a read index"
+                "The service must use a read index for reads instead of the log, but it never got a read index"
                         + " from Raft");
     }
 }

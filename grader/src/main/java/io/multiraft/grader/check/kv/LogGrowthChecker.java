@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.check.kv;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.kv.rpc.Operation;
+
+/**
+ * Checks that reads do not go through the log. It compares the number of entries with the number of requests, so it
+ * does not depend on how a service encodes its entries.
+ */
+public final class LogGrowthChecker implements Observer {
+    /** A leader may append a no-op when it is elected, and its service may propose another one. */
+    private static final int MAX_NO_OPS_PER_TERM = 2;
+
+    private long readRequests;
+    private long writeRequests;
+
+    @Override
+    public void onDeliver(Message message) {
+        if (message.isReply() || !message.methodName().equals("DoCommand")) {
+            return;
+        }
+        if (message.parse(KvRequest.parser()).getCommand().getOperation() == Operation.GET) {
+            readRequests++;
+        } else {
+            writeRequests++;
+        }
+    }
+
+    /**
+     * Checks the length of the log at the end of a run. Each write request and each no-op explains one entry. Half the
+     * number of read requests is added as a margin for other entries that a service may propose.
+     */
+    public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
+        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + readRequests / 2;
+        Violation.unless(
+                committedEntries <= maxEntries,
+                Property.SIZE_BUDGET,
+                () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
+                        + " entries were committed, although the servers received only " + writeRequests
+                        + " write requests, including duplicates. Read requests: " + readRequests
+                        + ". Terms with a leader: " + termsWithLeader + ".");
+    }
+}
