@@ -29,7 +29,7 @@ public final class KvRun extends StoreRun {
     private final LogGrowthChecker logGrowth = new LogGrowthChecker();
     private final Implementations implementations;
     private final ReplicaGroup group;
-    private long readIndices;
+    private long readIndexCount;
 
     /** Creates a run without starting it. */
     public KvRun(Schedule schedule, Implementations implementations) {
@@ -44,7 +44,7 @@ public final class KvRun extends StoreRun {
             public void onEffect(SimNode node, NodeEffect effect) {
                 boolean isReadIndex = effect instanceof NodeEffect.Report report
                         && report.kind().equals(KvHarness.READ_INDEX);
-                readIndices += isReadIndex ? 1 : 0;
+                readIndexCount += isReadIndex ? 1 : 0;
             }
         });
     }
@@ -96,7 +96,7 @@ public final class KvRun extends StoreRun {
     @Override
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
-        coverage.put("readIndices", readIndices);
+        coverage.put("readIndices", readIndexCount);
         return coverage;
     }
 }

@@ -87,7 +87,7 @@ final class Reconfigurer implements AutoCloseable {
 
     /**
      * Returns the counters. {@code join}, {@code leave} and {@code move} count the changes of each kind.
-     * {@code migrations} counts the changes that moved buckets between groups. {@code buckets-moved} counts the buckets
+     * {@code migrations} counts the changes that moved at least one bucket between two groups (not from or to unassigned). {@code buckets-moved} counts the buckets
      * that these changes moved.
      */
     synchronized Map<String, Long> counts() {
@@ -198,7 +198,7 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     /**
-     * Executes a command, then queries the configuration and logs what has changed. If the client has given up, the
+     * Executes a command, then queries the configuration and logs what has changed. If {@code configClient} gives up, the
      * command may still take effect later.
      */
     private void execute(String kind, ConfigCommand command, String description) {

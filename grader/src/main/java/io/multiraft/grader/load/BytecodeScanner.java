@@ -163,7 +163,7 @@ public final class BytecodeScanner {
         }
         Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
                 .filter(supertype -> !types.isOwn(supertype))
-                .forEach(supertype -> NodeApi.restrictionOfExtending(supertype)
+                .forEach(supertype -> NodeApi.restrictionAgainstExtending(supertype)
                         .ifPresent(restriction -> report(
                                 restriction, type.sourceFile + " declares a subtype of " + displayName(supertype))));
     }
@@ -171,7 +171,7 @@ public final class BytecodeScanner {
     /** A class can implement a method of an interface by inheriting a restricted method from a library. */
     private void checkImplementations(ClassNode type, MethodNode method) {
         types.libraryImplementations(type.name, method.name, method.desc)
-                .forEach(library -> NodeApi.restrictionOf(library, library, method.name, method.desc)
+                .forEach(library -> NodeApi.restrictionAgainstUsing(library, library, method.name, method.desc)
                         .ifPresent(restriction ->
                                 report(restriction, type.sourceFile + " uses " + displayName(library, method.name))));
     }
@@ -229,7 +229,7 @@ public final class BytecodeScanner {
 
         private void checkType(String used) {
             if (!types.isOwn(used) && !used.startsWith("[")) {
-                NodeApi.restrictionOf(used)
+                NodeApi.restrictionAgainstUsing(used)
                         .ifPresent(restriction -> report(restriction, location() + " uses " + displayName(used)));
             }
         }
@@ -239,13 +239,13 @@ public final class BytecodeScanner {
             if (EXIT_METHODS.contains(declaring + "." + name)) {
                 add(exits, location() + " uses " + displayName(declaring, name), "");
             }
-            restrictionOf(owner, declaring, name, descriptor)
+            restrictionAgainstUsing(owner, declaring, name, descriptor)
                     .ifPresent(restriction -> report(
                             restriction,
                             location() + " uses " + displayName(types.isOwn(owner) ? declaring : owner, name)));
         }
 
-        private Optional<Restriction> restrictionOf(String owner, String declaring, String name, String descriptor) {
+        private Optional<Restriction> restrictionAgainstUsing(String owner, String declaring, String name, String descriptor) {
             if (types.isOwn(declaring)) {
                 return Optional.empty();
             } else if (name.equals("hashCode") && isIdentityHash(declaring)) {
@@ -254,7 +254,7 @@ public final class BytecodeScanner {
                 return Optional.of(Restriction.THREADS); // the last argument says whether the stream is parallel
             }
             boolean isLibraryType = !types.isOwn(owner) && !owner.startsWith("[");
-            return NodeApi.restrictionOf(isLibraryType ? owner : declaring, declaring, name, descriptor);
+            return NodeApi.restrictionAgainstUsing(isLibraryType ? owner : declaring, declaring, name, descriptor);
         }
 
         private boolean isLastArgumentFalse() {

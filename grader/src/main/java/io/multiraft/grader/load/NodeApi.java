@@ -65,19 +65,19 @@ final class NodeApi {
     }
 
     /** Returns the restriction that forbids {@code type}; empty if code may use it. */
-    static Optional<Restriction> restrictionOf(String type) {
+    static Optional<Restriction> restrictionAgainstUsing(String type) {
         String name = sourceName(type);
-        return INSTANCE.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.explaining(name));
+        return INSTANCE.isAllowed(name) ? Optional.empty() : Optional.of(Restriction.forbidding(name));
     }
 
     /** Returns the restriction that forbids extending or implementing {@code supertype}; empty if it is allowed. */
-    static Optional<Restriction> restrictionOfExtending(String supertype) {
+    static Optional<Restriction> restrictionAgainstExtending(String supertype) {
         String name = sourceName(supertype);
         boolean isAllowed = isFramework(name)
                 || isException(name)
                 || INSTANCE.extendableTypes.contains(name)
                 || INSTANCE.extendableTypes.contains(qualifierOf(name) + ".*");
-        return isAllowed ? Optional.empty() : Optional.of(Restriction.explaining(name));
+        return isAllowed ? Optional.empty() : Optional.of(Restriction.forbidding(name));
     }
 
     /**
@@ -87,12 +87,12 @@ final class NodeApi {
      * @param declaringType {@code type} or the supertype from which it inherits the member
      * @param member name; {@code <init>} for a constructor
      */
-    static Optional<Restriction> restrictionOf(String type, String declaringType, String member, String descriptor) {
+    static Optional<Restriction> restrictionAgainstUsing(String type, String declaringType, String member, String descriptor) {
         String name = member.equals("<init>") ? "new" : member;
         if (!INSTANCE.isAllowed(sourceName(declaringType), name, name + parameters(descriptor))) {
-            return Optional.of(Restriction.explaining(sourceName(declaringType), name));
+            return Optional.of(Restriction.forbidding(sourceName(declaringType), name));
         }
-        return restrictionOf(type).map(restriction -> Restriction.explaining(sourceName(type), name));
+        return restrictionAgainstUsing(type).map(restriction -> Restriction.forbidding(sourceName(type), name));
     }
 
     /** For each type in {@code node-api.txt}, the names on its allow list or deny list. For tests. */
@@ -123,7 +123,7 @@ final class NodeApi {
     }
 
     /**
-     * A nested type is allowed if its enclosing type has a line in {@code node-api.txt} without the word "only".
+     * Finds the innermost enclosing type that {@code node-api.txt} names. The nested type is allowed unless that type has an allow list.
      */
     private boolean isAllowedAsNestedType(String type) {
         return Stream.iterate(qualifierOf(type), name -> !name.isEmpty(), NodeApi::qualifierOf)

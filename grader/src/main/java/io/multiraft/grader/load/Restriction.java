@@ -104,12 +104,12 @@ enum Restriction {
     }
 
     /** The best explanation of why {@code type} as a whole is not allowed. */
-    static Restriction explaining(String type) {
-        return explaining(type, "anyMember");
+    static Restriction forbidding(String type) {
+        return forbidding(type, "anyMember");
     }
 
     /** The best explanation of why {@code member} of {@code type} is not allowed. */
-    static Restriction explaining(String type, String member) {
+    static Restriction forbidding(String type, String member) {
         String use = type + "." + member;
         return Stream.of(values())
                 .filter(each -> each.uses.matcher(use).matches())

@@ -214,7 +214,8 @@ public final class TextReport {
                     String.format(
                             Locale.ROOT, "%.3f s of virtual time, event %d", failure.atSeconds(), failure.atEvent()));
         }
-        // only a randomized test has a schedule, and its story lists faults instead of events
+        // Only randomized tests have a schedule. For them, failure.story() is the list of faults. For all other tests,
+        // it is the list of events.
         printParagraphs(out, WIDTH, failure.schedule() == null ? "events" : "faults", failure.story());
         printIfKnown("hint", failure.hint() == null ? null : failure.hint() + " (For more, enter ./lab hint.)");
         printIfKnown("handout", failure.handout());

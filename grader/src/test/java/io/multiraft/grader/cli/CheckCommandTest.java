@@ -97,7 +97,7 @@ class CheckCommandTest {
         writeTable("a.txt kv Ok 1 1", "b.txt kv Ok 1 1");
         assertFails("b.txt:3: this line does not match the format");
         writeTable("a.txt zookeeper Ok 1 1");
-        assertFails("unknown format zookeeper");
+        assertFails("unknown model zookeeper");
         writeTable("a.txt kv Ok 1 1");
         assertFails("--max-steps must be at least 1", "--max-steps", "0");
         Files.delete(folder.resolve("a.txt"));

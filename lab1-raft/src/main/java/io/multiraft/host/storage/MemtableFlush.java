@@ -16,7 +16,7 @@ final class MemtableFlush {
     /** The key of the checkpoint. The checkpoint is the number of the first write-ahead log segment that recovery replays. */
     static final PhysicalKey CHECKPOINT_KEY = PhysicalKey.of(PhysicalKey.ENGINE_KEYSPACE, Keys.ofText("c"));
 
-    /** The write-ahead log shares the disk with LevelDB, so large batches would delay its syncs. */
+    /** Batch size while the throttle is on. Large batches would delay the syncs of the write-ahead log. */
     private static final int THROTTLED_BATCH_BYTES = 32 << 10;
 
     private final LevelDb db;
@@ -42,8 +42,8 @@ final class MemtableFlush {
         memtable.entries().forEach(this::add);
         writeBatchWithCheckpoint(checkpoint);
         // The caller removes the obsolete segments next, so this flush must be completely durable. But when LevelDB is
-        // opened after a crash, it can silently drop a damaged last batch. So write one more batch with
-        // nothing new: then the last batch contains nothing that is needed.
+        // opened after a crash, it can silently drop a damaged last batch. So write the checkpoint a
+        // second time, as a batch of its own. If LevelDB drops that batch, nothing is lost.
         writeBatchWithCheckpoint(checkpoint);
     }
 

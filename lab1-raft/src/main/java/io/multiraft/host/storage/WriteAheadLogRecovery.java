@@ -30,8 +30,8 @@ final class WriteAheadLogRecovery {
     private final DataDirectory directory;
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
 
-    /** Number of the file that was preallocated for the next segment, or 0 if there is none. */
-    private long preallocatedNumber;
+    /** The segment number for which a file has been preallocated, or 0 if there is no such file. */
+    private long preallocatedSegmentNumber;
 
     private record Segment(Path path, WriteAheadLog.Header header, LogFile.Content content) {
         boolean hasTornRecord() {
@@ -65,7 +65,7 @@ final class WriteAheadLogRecovery {
             paths = files.sorted().toList();
         }
         for (Path path : paths) {
-            WriteAheadLog.numberOf(path, WriteAheadLog.NEXT_SUFFIX).ifPresent(next -> preallocatedNumber = next);
+            WriteAheadLog.numberOf(path, WriteAheadLog.NEXT_SUFFIX).ifPresent(next -> preallocatedSegmentNumber = next);
             Optional<Long> number = WriteAheadLog.numberOf(path, WriteAheadLog.SEGMENT_SUFFIX);
             if (number.isPresent()) {
                 segments.put(number.get(), read(path, number.get()));
@@ -145,7 +145,7 @@ final class WriteAheadLogRecovery {
         // If the file for segment n is preallocated, segment n - 1 must exist. So we also notice if the
         // newest segment has been lost.
         long lastExpected =
-                Math.max(Math.max(lastSegmentNumber(), preallocatedNumber - 1), firstUnflushedSegment.orElse(0L));
+                Math.max(Math.max(lastSegmentNumber(), preallocatedSegmentNumber - 1), firstUnflushedSegment.orElse(0L));
         for (long number = firstUnflushedSegment.orElse(1L); number <= lastExpected; number++) {
             Segment segment = segments.get(number);
             if (segment == null) {

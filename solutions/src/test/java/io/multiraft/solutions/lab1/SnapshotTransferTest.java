@@ -33,7 +33,7 @@ class SnapshotTransferTest {
     void allRecordsArriveInChunksOfLimitedSizeDespiteDuplicates(
             @ForAll @Size(max = 30) List<@IntRange(min = 0, max = 200) Integer> sizes,
             @ForAll @IntRange(min = 1, max = 500) int maxBytes,
-            @ForAll @Size(max = 30) List<Boolean> repeated) {
+            @ForAll @Size(max = 30) List<Boolean> isChunkDeliveredTwice) {
         fill(sizes);
         SnapshotSender sender = sender(7, maxBytes);
         for (int chunkIndex = 0; ; chunkIndex++) {
@@ -44,7 +44,7 @@ class SnapshotTransferTest {
             if (complete) {
                 break;
             }
-            if (chunkIndex < repeated.size() && repeated.get(chunkIndex)) {
+            if (chunkIndex < isChunkDeliveredTwice.size() && isChunkDeliveredTwice.get(chunkIndex)) {
                 assertThat(receiver.addChunkAndCheckComplete(chunk)).isFalse();
             }
             assertThat(chunkIndex).isLessThan(sizes.size()); // at most one chunk per record

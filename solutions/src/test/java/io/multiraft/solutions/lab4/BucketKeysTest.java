@@ -55,10 +55,10 @@ class BucketKeysTest {
             @ForAll("buckets") int otherBucket,
             @ForAll("keys") ByteString otherKey) {
         MemoryState state = new MemoryState();
-        for (int untouched : new int[] {bucket - 1, bucket + 1, otherBucket}) {
-            if (untouched >= 0 && untouched != bucket) {
-                new BucketView(state, untouched).put(otherKey, VALUE);
-                state.addSession(untouched, "client", 1);
+        for (int bystander : new int[] {bucket - 1, bucket + 1, otherBucket}) {
+            if (bystander >= 0 && bystander != bucket) {
+                new BucketView(state, bystander).put(otherKey, VALUE);
+                state.addSession(bystander, "client", 1);
             }
         }
         state.put(ByteString.copyFromUtf8("status/"), VALUE);

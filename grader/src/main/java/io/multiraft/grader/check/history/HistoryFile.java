@@ -69,7 +69,7 @@ final class HistoryFile {
                         .read(lines, new RegisterModel());
             default ->
                 throw new IllegalArgumentException(
-                        file + ": unknown format " + format + "; use kv-partitioned, kv or etcd-register-cas");
+                        file + ": unknown model " + format + "; use kv-partitioned, kv or etcd-register-cas");
         };
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordedHistoriesTest {
 
-    /** The column "model" names the format of the file. */
+    /** The header of verdicts.tsv. */
     private static final String HEADER = "file\tmodel\tverdict\tops\tsteps";
 
     @TempDir
@@ -105,12 +105,12 @@ class RecordedHistoriesTest {
                 "kv-partitioned | {:process 0, :type :invoke, :f :delete, :key \"a\", :value nil} | 1: kv-partitioned does not support",
                 "etcd-register-cas | INFO  jepsen.util - 0  :invoke :cas 3               | 1: a :cas needs two values",
                 "etcd-register-cas | INFO  jepsen.util - 0  :invoke :write nil           | 1: the value does not match the operation",
-                "zookeeper      | nonsense                                                | unknown format zookeeper",
+                "zookeeper      | nonsense                                                | unknown model zookeeper",
             })
-    void anInvalidLineIsReported(String format, String lines, String message) throws IOException {
-        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\t" + format + "\tOk\t1\t1");
+    void anInvalidLineIsReported(String model, String lines, String message) throws IOException {
+        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
         Files.writeString(folder.resolve("a.txt"), lines.replace("\\n", "\n"));
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
-                .hasMessageContaining("a.txt:" + (message.startsWith("unknown format") ? " " : "") + message);
+                .hasMessageContaining("a.txt:" + (message.startsWith("unknown model") ? " " : "") + message);
     }
 }
