@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * Grades the submissions for one lab. Every submission gets exactly one result. A submission that already has one
@@ -73,9 +74,21 @@ public final class ClassGrading {
      */
     public record Plan(Settings settings, Part part, int jobs, boolean acceptsChangedCode) {}
 
+    /**
+     * The names of submissions that have a result but are not among {@code current}, for example because that is a
+     * folder of late submissions. They keep their results.
+     */
+    public List<String> gradedEarlierOnly(List<Submission> current) {
+        return results.results(lab).stream()
+                .map(SubmissionResult::submission)
+                .filter(name -> current.stream().noneMatch(each -> each.name().equals(name)))
+                .toList();
+    }
+
     /** Grades {@code all} submissions of the class, or the part that {@code plan} names. */
     public void grade(List<Submission> all, Plan plan, Listener listener) {
-        results.writeSubmissionNames(lab, all.stream().map(Submission::name).toList());
+        Stream<String> names = Stream.concat(all.stream().map(Submission::name), gradedEarlierOnly(all).stream());
+        results.writeSubmissionNames(lab, names.sorted().toList());
         ExecutorService threads = Executors.newFixedThreadPool(plan.jobs());
         try {
             List<Future<?>> running = new ArrayList<>();

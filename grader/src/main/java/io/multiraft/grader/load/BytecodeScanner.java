@@ -245,7 +245,8 @@ public final class BytecodeScanner {
                             location() + " uses " + displayName(types.isOwn(owner) ? declaring : owner, name)));
         }
 
-        private Optional<Restriction> restrictionAgainstUsing(String owner, String declaring, String name, String descriptor) {
+        private Optional<Restriction> restrictionAgainstUsing(
+                String owner, String declaring, String name, String descriptor) {
             if (types.isOwn(declaring)) {
                 return Optional.empty();
             } else if (name.equals("hashCode") && isIdentityHash(declaring)) {

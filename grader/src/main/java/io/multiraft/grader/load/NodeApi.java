@@ -87,7 +87,8 @@ final class NodeApi {
      * @param declaringType {@code type} or the supertype from which it inherits the member
      * @param member name; {@code <init>} for a constructor
      */
-    static Optional<Restriction> restrictionAgainstUsing(String type, String declaringType, String member, String descriptor) {
+    static Optional<Restriction> restrictionAgainstUsing(
+            String type, String declaringType, String member, String descriptor) {
         String name = member.equals("<init>") ? "new" : member;
         if (!INSTANCE.isAllowed(sourceName(declaringType), name, name + parameters(descriptor))) {
             return Optional.of(Restriction.forbidding(sourceName(declaringType), name));

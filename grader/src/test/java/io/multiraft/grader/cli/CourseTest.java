@@ -128,6 +128,13 @@ class CourseTest {
         assertThat(results.resolve("exports/gradescope/lab1/alice.json"))
                 .content()
                 .containsPattern("\"score\" : 2\\d,");
+
+        Path late = Files.createDirectories(folder.resolve("late/bob")).getParent();
+        assertThat(LabCommand.run("class", "grade", "lab1", late.toString(), "--out=" + results)
+                        .out())
+                .contains("keep their earlier results: alice");
+        assertThat(LabCommand.run("class", "table", "--results=" + results).out())
+                .contains("alice", "bob");
     }
 
     @Test

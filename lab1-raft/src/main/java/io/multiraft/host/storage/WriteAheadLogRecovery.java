@@ -144,8 +144,8 @@ final class WriteAheadLogRecovery {
         Memtable memtable = new Memtable();
         // If the file for segment n is preallocated, segment n - 1 must exist. So we also notice if the
         // newest segment has been lost.
-        long lastExpected =
-                Math.max(Math.max(lastSegmentNumber(), preallocatedSegmentNumber - 1), firstUnflushedSegment.orElse(0L));
+        long lastExpected = Math.max(
+                Math.max(lastSegmentNumber(), preallocatedSegmentNumber - 1), firstUnflushedSegment.orElse(0L));
         for (long number = firstUnflushedSegment.orElse(1L); number <= lastExpected; number++) {
             Segment segment = segments.get(number);
             if (segment == null) {

@@ -11,8 +11,10 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -97,11 +99,15 @@ final class ClassGradeCommand implements Callable<Integer> {
         ClassGrading.Plan plan = new ClassGrading.Plan(settings, Part.parse(part), threads, acceptsChangedCode);
         total = plan.part().of(all).size();
         printLine("grading " + total
-                + (total == 1 ? " submission" : " submissions, " + Math.min(total, threads) + " at a time"));
+                + (total == 1 ? " submission" : " submissions, " + Math.min(total, threads) + " at a time")
+                + (RunSeeds.from(settings.seed()).isSecret()
+                        ? ", with a secret seed"
+                        : ", with a seed that students know"));
         startNanos = System.nanoTime();
-        new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit(), sandbox)
-                .grade(all, plan, this::handleResult);
-        printSummary();
+        ClassGrading grading =
+                new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit(), sandbox);
+        grading.grade(all, plan, this::handleResult);
+        printSummary(grading.gradedEarlierOnly(all));
         return submissionsByStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
     }
 
@@ -132,13 +138,17 @@ final class ClassGradeCommand implements Callable<Integer> {
                 : "  (about " + remaining.toMinutes() + " min left)";
     }
 
-    private void printSummary() {
+    private void printSummary(List<String> gradedEarlierOnly) {
         printLine("");
         if (newResults < total) {
             printLine((total - newResults) + " of " + total + " submissions already had a result.");
         }
         submissionsByStatus.forEach(
                 (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.words())));
+        if (!gradedEarlierOnly.isEmpty()) {
+            printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
+                    + UntrustedText.printable(String.join(", ", gradedEarlierOnly)));
+        }
         printLine("The results are in " + results + ". To see a table, enter: ./lab class table"
                 + (results.equals(Path.of(ClassOptions.DEFAULT_RESULTS)) ? "" : " --results " + results));
     }

@@ -81,7 +81,10 @@ public record GradingRules(
             String line = e.getLocation() == null || e.getLocation().getLineNr() < 0
                     ? ""
                     : ":" + e.getLocation().getLineNr();
-            throw new IllegalArgumentException(file + line + ": " + e.getOriginalMessage(), e);
+            String advice = e.getOriginalMessage().startsWith("Unknown token")
+                    ? "; put texts in quotes, and also names with spaces or non-ASCII letters"
+                    : "";
+            throw new IllegalArgumentException(file + line + ": " + e.getOriginalMessage() + advice, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -43,7 +43,8 @@ record LabGrade(SubmissionResult result, double points, List<String> remarks) {
             boolean tooLate = rule.maxDays() != null && daysLate > rule.maxDays();
             double percent = tooLate ? 100 : Math.min(100, (daysLate - freeDays) * rule.percentPerDay());
             points *= 1 - percent / 100;
-            remarks.add(daysLate + (daysLate == 1 ? " day late: -" : " days late: -") + Numbers.text(percent) + "%");
+            remarks.add(daysLate + (daysLate == 1 ? " day late" : " days late")
+                    + (freeDays > 0 ? " (" + freeDays + " free)" : "") + ": -" + Numbers.text(percent) + "%");
         }
         for (Correction correction : corrections) {
             points += correction.points();

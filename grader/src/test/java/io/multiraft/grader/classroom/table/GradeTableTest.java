@@ -74,7 +74,7 @@ class GradeTableTest {
                 """);
         // lab1: 80 - 20 % = 64; lab2: 100 - 20 = 80; (3 * 64 + 80) / 4 = 68
         assertThat(TextTable.csv(table))
-                .contains("王小明,64,80,68,lab1: 3 days late: -20%; lab2: -20: presentation missing\r\n");
+                .contains("王小明,64,80,68,lab1: 3 days late (1 free): -20%; lab2: -20: presentation missing\r\n");
     }
 
     @Test
