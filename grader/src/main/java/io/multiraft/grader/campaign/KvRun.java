@@ -63,7 +63,7 @@ public final class KvRun extends StoreRun {
         }
     }
 
-    /** Adds a client. It retries its commands if the schedule says so, or if all faults have already ended. */
+    /** Adds a client. It retries its commands if the schedule says so, or if it is added after the last fault. */
     @Override
     KvCaller addGraderClient(Address address, long clientId) {
         boolean retries =

@@ -124,7 +124,8 @@ final class NodeApi {
     }
 
     /**
-     * Finds the innermost enclosing type that {@code node-api.txt} names. The nested type is allowed unless that type has an allow list.
+     * Whether a nested type is allowed because its enclosing type is. The innermost enclosing type in
+     * {@code node-api.txt} decides: if only its listed members are allowed, its nested types are forbidden.
      */
     private boolean isAllowedAsNestedType(String type) {
         return Stream.iterate(qualifierOf(type), name -> !name.isEmpty(), NodeApi::qualifierOf)

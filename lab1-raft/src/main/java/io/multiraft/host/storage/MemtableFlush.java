@@ -42,8 +42,8 @@ final class MemtableFlush {
         memtable.entries().forEach(this::add);
         writeBatchWithCheckpoint(checkpoint);
         // The caller removes the obsolete segments next, so this flush must be completely durable. But when LevelDB is
-        // opened after a crash, it can silently drop a damaged last batch. So write the checkpoint a
-        // second time, as a batch of its own. If LevelDB drops that batch, nothing is lost.
+        // opened after a crash, it can silently drop a damaged last batch. So the last batch must not
+        // contain data: append one more batch that only repeats the checkpoint.
         writeBatchWithCheckpoint(checkpoint);
     }
 

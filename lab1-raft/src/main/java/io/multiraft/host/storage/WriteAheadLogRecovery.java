@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>All checksums are valid.
- *   <li>The size of each file equals the size in its header.
+ *   <li>Each file still has its preallocated size, which its header states.
  *   <li>The last complete record of a segment ends at the offset that the header of the next segment states.
  *   <li>A segment may be missing only if its writes are already in LevelDB.
  * </ul>
@@ -129,7 +129,7 @@ final class WriteAheadLogRecovery {
         return lastSegment().map(last -> last.header().number()).orElse(0L);
     }
 
-    /** Offset at which the last complete record of the last segment ends, or 0 if there is none. */
+    /** Offset at which the last complete record of the last segment ends, or 0 if there is no segment. */
     int lastRecordEnd() {
         return lastSegment().map(last -> last.content().lastRecordEnd()).orElse(0);
     }

@@ -49,7 +49,7 @@ class BucketKeysTest {
     }
 
     @Property(seed = "20261125")
-    void scanningAndClearingABucketDoesNotAffectOthers(
+    void scanAndClearStayWithinTheBucket(
             @ForAll("buckets") int bucket,
             @ForAll("keys") ByteString key,
             @ForAll("buckets") int otherBucket,

@@ -60,7 +60,7 @@ class RecordedHistoriesTest {
         assertExpectedVerdicts(Path.of(histories), 50);
     }
 
-    private RecordedHistories folderWithVerdictsFile(String... lines) throws IOException {
+    private RecordedHistories historiesWithVerdictsFile(String... lines) throws IOException {
         Files.write(folder.resolve("verdicts.tsv"), List.of(lines));
         return new RecordedHistories(folder);
     }
@@ -71,14 +71,15 @@ class RecordedHistoriesTest {
                 .hasMessageContaining("there is no folder " + folder.resolve("nowhere"));
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv; choose a folder");
-        assertThatThrownBy(folderWithVerdictsFile()::expectedVerdicts)
+        assertThatThrownBy(historiesWithVerdictsFile()::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:1: the first line must be the header");
-        assertThatThrownBy(folderWithVerdictsFile("a.txt\tkv\tOk\t1\t1")::expectedVerdicts)
+        assertThatThrownBy(historiesWithVerdictsFile("a.txt\tkv\tOk\t1\t1")::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:1: the first line must be the header");
-        assertThatThrownBy(folderWithVerdictsFile(HEADER)::expectedVerdicts).hasMessageContaining("lists no histories");
-        assertThatThrownBy(folderWithVerdictsFile(HEADER, " a.txt\tkv")::expectedVerdicts)
+        assertThatThrownBy(historiesWithVerdictsFile(HEADER)::expectedVerdicts)
+                .hasMessageContaining("lists no histories");
+        assertThatThrownBy(historiesWithVerdictsFile(HEADER, " a.txt\tkv")::expectedVerdicts)
                 .hasMessageContaining("verdicts.tsv:2: a row must have five columns");
-        assertThatThrownBy(folderWithVerdictsFile(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
+        assertThatThrownBy(historiesWithVerdictsFile(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
                 .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
         Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0xff, '\n'});
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts).hasMessageContaining("not UTF-8 text");
@@ -86,7 +87,7 @@ class RecordedHistoriesTest {
 
     @Test
     void aMissingHistoryFileIsReported() throws IOException {
-        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\tkv\tOk\t1\t1");
+        RecordedHistories recorded = historiesWithVerdictsFile(HEADER, "a.txt\tkv\tOk\t1\t1");
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
                 .hasMessageContaining("a.txt, but verdicts.tsv lists it");
     }
@@ -108,7 +109,7 @@ class RecordedHistoriesTest {
                 "zookeeper      | nonsense                                                | unknown model zookeeper",
             })
     void anInvalidLineIsReported(String model, String lines, String message) throws IOException {
-        RecordedHistories recorded = folderWithVerdictsFile(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
+        RecordedHistories recorded = historiesWithVerdictsFile(HEADER, "a.txt\t" + model + "\tOk\t1\t1");
         Files.writeString(folder.resolve("a.txt"), lines.replace("\\n", "\n"));
         assertThatThrownBy(() -> recorded.read(recorded.expectedVerdicts().get(0)))
                 .hasMessageContaining("a.txt:" + (message.startsWith("unknown model") ? " " : "") + message);
