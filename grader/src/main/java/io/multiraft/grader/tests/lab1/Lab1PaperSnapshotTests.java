@@ -139,7 +139,15 @@ final class Lab1PaperSnapshotTests {
                         + " again, n1 sent a chunk with offset "
                         + repeated.request().getOffset());
         requestOffset(n1, repeated, 0);
-        awaitChunk(n1, 0);
+        Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, 0);
+        if (!repeated.request().getDone()) {
+            // the chunks that seemed to be lost have arrived after all, so n3 needs neither of the first two
+            long afterSecond =
+                    repeated.request().getOffset() + repeated.request().getRecordsCount();
+            requestOffset(n1, restarted, afterSecond);
+            requestOffset(n1, awaitChunk(n1, afterSecond), 0);
+            awaitChunk(n1, 0);
+        }
 
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
         ProposedEntry next = Lab1PaperLeaderTests.propose(n1, "next");
