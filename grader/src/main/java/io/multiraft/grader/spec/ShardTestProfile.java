@@ -213,7 +213,7 @@ public enum ShardTestProfile {
      * two deletions of the same bucket are pending. A server of group 1 lags during each move, and then receives a
      * snapshot.
      */
-    private static void addTwoRoundTrips(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+    private void addTwoRoundTrips(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int bucket = random.nextInt(CHOICES);
         int laggingServer = random.nextInt(CHOICES);
         addJoins(steps, random);
@@ -234,7 +234,7 @@ public enum ShardTestProfile {
      * Group 1 loses a bucket, regains it, and loses it again. A server lags from the first loss on, and becomes the
      * leader before the new owner has pulled the second frozen copy.
      */
-    private static void addMovesWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+    private void addMovesWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         int bucket = random.nextInt(CHOICES);
         addJoins(steps, random);
         addGainAndLoss(steps, random, bucket);
@@ -245,7 +245,7 @@ public enum ShardTestProfile {
     }
 
     /** Group 1 receives a bucket, executes a command on it, and freezes it for one of the neighbours. */
-    private static void addGainAndLoss(List<ScriptedStep<ShardStep>> steps, SimRandom random, int bucket) {
+    private void addGainAndLoss(List<ScriptedStep<ShardStep>> steps, SimRandom random, int bucket) {
         steps.add(moveBucket(0, bucket));
         addTransfers(steps, random);
         draw(steps, random, bucket, ShardStep.COMMAND);
@@ -254,7 +254,7 @@ public enum ShardTestProfile {
     }
 
     /** The missing groups join. */
-    private static void addJoins(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+    private void addJoins(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         draw(steps, random, 0, ShardStep.COMMAND);
         steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 0, 0, 0));
         steps.add(new ScriptedStep<>(ShardStep.CONFIGURE, 0, 0, 0));
@@ -262,13 +262,15 @@ public enum ShardTestProfile {
     }
 
     /** All groups adopt the next versions, and usually receive their buckets. */
-    private static void addTransfers(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+    private void addTransfers(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
         steps.add(waitForConfigPoll());
         for (int neighbour = 0; neighbour < 2; neighbour++) {
             steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, neighbour, random.nextInt(CHOICES), 2));
             for (int server = 0; server < 3; server++) {
                 steps.add(new ScriptedStep<>(ShardStep.PULL, neighbour, 0, 5));
-                steps.add(new ScriptedStep<>(ShardStep.DELETE, neighbour, server, 1));
+                if (hasDeletion()) {
+                    steps.add(new ScriptedStep<>(ShardStep.DELETE, neighbour, server, 1));
+                }
             }
             steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, neighbour, 0, 2));
         }
