@@ -432,9 +432,10 @@ final class ClientJudge implements Observer {
                     !gaveUp.reason().isBlank(),
                     Property.LIVENESS,
                     () -> "c1 gives up " + command.name() + " without a reason");
-            // an attempt that began before the bucket lost its group must have time to end
+            // an attempt that began before the bucket lost its group must have time to end, with a backoff on either
+            // side
             long sinceMicros =
-                    command.attempts().isEmpty() ? command.submittedMicros() : nowMicros - 2 * attemptTimeout;
+                    command.attempts().isEmpty() ? command.submittedMicros() : nowMicros - 3 * attemptTimeout;
             String required = cluster.requiredReason(command.command(), sinceMicros);
             Violation.unless(
                     isRetryUseless || gaveUp.reason().contains(required),

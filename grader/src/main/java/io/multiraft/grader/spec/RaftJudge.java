@@ -315,7 +315,7 @@ final class RaftJudge implements Observer {
         if (state.role() == Role.LEADER
                 && status.role() == Role.FOLLOWER
                 && status.term() == state.term()
-                && hasLostMajority()) {
+                && hasLostMajorityAt(simulation.nowMicros())) {
             stepDown();
             state = state.as(Role.FOLLOWER, status.leader().map(Object::toString));
             resetElectionTimer();
@@ -333,9 +333,14 @@ final class RaftJudge implements Observer {
         }
     }
 
-    private boolean hasLostMajority() {
+    /** Whether the server is the leader, and only a message may change this during the next {@code micros}. */
+    boolean mustRemainLeaderFor(long micros) {
+        return state.role() == Role.LEADER && !hasLostMajorityAt(simulation.nowMicros() + micros);
+    }
+
+    private boolean hasLostMajorityAt(long micros) {
         long recent = lastReplyAt.values().stream()
-                .filter(at -> at > simulation.nowMicros() - quorumTimeout)
+                .filter(at -> at > micros - quorumTimeout)
                 .count();
         return 1 + recent < majority();
     }

@@ -219,7 +219,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             case PROPOSE -> {
                 if (step.amount() % 10 == 0) {
                     proposeRegularly();
-                } else if (step.amount() % 10 == 1 && !peers.isEmpty()) {
+                } else if (step.amount() % 10 == 1 && !peers.isEmpty() && judge.mustRemainLeaderFor(MILLI)) {
                     proposeJustBeforeElection(peers.get(step.peer() % peers.size()));
                 } else {
                     propose(step.choice() % 5 == 0 ? MAX_COMMAND_BYTES + step.amount() % 2 : commandBytes);
@@ -689,7 +689,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     /**
      * The server handles a proposal and a request with a higher term in a row, before any timer can fire. A leader that
-     * sends its proposals with a timer must notice that it has stepped down in between.
+     * sends its proposals with a timer must notice that it has stepped down in between. No timer may change the
+     * server's role meanwhile, because the judge could not tell whether this happened before or after the proposal.
      */
     private void proposeJustBeforeElection(ScriptedRaftPeer candidate) {
         SimNode node = simulation.node(SERVER);
