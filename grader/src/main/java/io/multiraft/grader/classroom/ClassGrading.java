@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -75,19 +77,29 @@ public final class ClassGrading {
     public record Plan(Settings settings, Part part, int jobs, boolean acceptsChangedCode) {}
 
     /**
-     * The names of submissions that have a result but are not among {@code current}, for example because that is a
-     * folder of late submissions. They keep their results.
+     * The names of earlier submissions that are not among {@code current}, for example because that is a folder of late
+     * submissions. They stay in the class, and keep their results.
      */
-    public List<String> gradedEarlierOnly(List<Submission> current) {
-        return results.results(lab).stream()
+    public List<String> otherSubmissions(List<Submission> current) {
+        Set<String> currentNames =
+                current.stream().flatMap(Submission::possibleNames).collect(Collectors.toSet());
+        return results.submissionNames(lab).stream()
+                .filter(name -> !currentNames.contains(name))
+                .toList();
+    }
+
+    /** The names of the {@code submissions} whose results would be replaced by a grading with {@code settings}. */
+    public List<String> withOtherSettings(List<String> submissions, Settings settings) {
+        return submissions.stream()
+                .flatMap(name -> results.result(lab, name).stream())
+                .filter(result -> result.status() == Status.GRADED && !result.isStillValid(result.code(), settings))
                 .map(SubmissionResult::submission)
-                .filter(name -> current.stream().noneMatch(each -> each.name().equals(name)))
                 .toList();
     }
 
     /** Grades {@code all} submissions of the class, or the part that {@code plan} names. */
     public void grade(List<Submission> all, Plan plan, Listener listener) {
-        Stream<String> names = Stream.concat(all.stream().map(Submission::name), gradedEarlierOnly(all).stream());
+        Stream<String> names = Stream.concat(all.stream().map(Submission::name), otherSubmissions(all).stream());
         results.writeSubmissionNames(lab, names.sorted().toList());
         ExecutorService threads = Executors.newFixedThreadPool(plan.jobs());
         try {
@@ -128,6 +140,11 @@ public final class ClassGrading {
             result = withoutPoints(name, status, e.getMessage(), null, plan.settings());
         } catch (IOException | UncheckedIOException | InvalidPathException | OutOfMemoryError e) {
             result = withoutPoints(name, Status.ERROR, "reading the submission failed: " + e, null, plan.settings());
+            if (earlier.map(SubmissionResult::why).isPresent()) {
+                // the cause may be temporary, and the next grading could not restore the instructor's regrade
+                report(result, true, listener);
+                return;
+            }
         }
         boolean isNew = !earlier.equals(Optional.of(result));
         results.write(result);

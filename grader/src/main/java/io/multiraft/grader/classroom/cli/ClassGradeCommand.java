@@ -107,7 +107,8 @@ final class ClassGradeCommand implements Callable<Integer> {
         ClassGrading grading =
                 new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit(), sandbox);
         grading.grade(all, plan, this::handleResult);
-        printSummary(grading.gradedEarlierOnly(all));
+        List<String> others = grading.otherSubmissions(all);
+        printSummary(others, grading.withOtherSettings(others, settings));
         return submissionsByStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
     }
 
@@ -138,16 +139,20 @@ final class ClassGradeCommand implements Callable<Integer> {
                 : "  (about " + remaining.toMinutes() + " min left)";
     }
 
-    private void printSummary(List<String> gradedEarlierOnly) {
+    private void printSummary(List<String> others, List<String> withOtherSettings) {
         printLine("");
         if (newResults < total) {
             printLine((total - newResults) + " of " + total + " submissions already had a result.");
         }
         submissionsByStatus.forEach(
                 (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.words())));
-        if (!gradedEarlierOnly.isEmpty()) {
+        if (!others.isEmpty()) {
             printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
-                    + UntrustedText.printable(String.join(", ", gradedEarlierOnly)));
+                    + UntrustedText.printable(String.join(", ", others)));
+        }
+        if (!withOtherSettings.isEmpty()) {
+            printLine("Warning: " + withOtherSettings.size() + " of these results used another seed, other options or"
+                    + " another version of the grader. Grade all folders with the same options.");
         }
         printLine("The results are in " + results + ". To see a table, enter: ./lab class table"
                 + (results.equals(Path.of(ClassOptions.DEFAULT_RESULTS)) ? "" : " --results " + results));

@@ -73,6 +73,11 @@ public record Submission(String name, Path path) {
                 .toList();
     }
 
+    /** The name of this submission, and the name that it has as long as no other one differs only in the extension. */
+    public Stream<String> possibleNames() {
+        return Stream.of(name, shortName(path));
+    }
+
     /**
      * Returns a variant of {@code name} that is not in {@code used}, and adds it to this set. Two submissions with the
      * same name would share a result.

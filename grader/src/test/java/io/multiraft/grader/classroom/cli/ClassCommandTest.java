@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.io.IOException;
@@ -32,6 +33,23 @@ class ClassCommandTest {
 
     private void handIn(String name, String lastStep) {
         new SkeletonFolder(folder.resolve("submissions").resolve(name)).write(Skeleton.upTo(lastStep, HOME, "lab1"));
+    }
+
+    @Test
+    void laterGradingsKeepSubmissionsWithoutAResultAndDropOutdatedNames() throws IOException {
+        Path submissions = folder.resolve("submissions");
+        Files.createDirectories(submissions.resolve("alice.git"));
+        Files.createDirectories(submissions.resolve("bob"));
+        Path late = Files.createDirectories(folder.resolve("late/carol")).getParent();
+        ResultFolder results = new ResultFolder(folder.resolve("results"));
+
+        run(0, "grade", "lab1", submissions.toString(), "--out=" + results.root(), "--part=1/2");
+        run(0, "grade", "lab1", late.toString(), "--out=" + results.root());
+        assertThat(results.submissionNames("lab1")).containsExactly("alice", "bob", "carol");
+
+        Files.createFile(submissions.resolve("alice.zip"));
+        run(0, "grade", "lab1", submissions.toString(), "--out=" + results.root());
+        assertThat(results.submissionNames("lab1")).containsExactly("alice.git", "alice.zip", "bob", "carol");
     }
 
     @Test
