@@ -29,8 +29,7 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
     public static byte[] repeat(Object[] factories, byte[] input) {
         RepeatedIncarnation incarnation = new RepeatedIncarnation(factories, input);
         try {
-            // executes the calls in the input; no result is expected, so the method number 0 is only a placeholder
-            incarnation.awaitResult(0);
+            incarnation.executeAllCalls();
         } catch (RecordEndedException e) {
             // the incarnation has ended
         } catch (Throwable e) {

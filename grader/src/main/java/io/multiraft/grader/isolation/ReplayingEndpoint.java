@@ -17,6 +17,13 @@ abstract class ReplayingEndpoint extends Endpoint {
     /** The last exception that the other side has thrown to this one. */
     private Throwable received;
 
+    /**
+     * Whether this class is running, rather than the code that it calls or that has called it. If an error such as a
+     * stack overflow interrupts this class, the flag stays set, and no further message is read or written. Otherwise, a
+     * submission could catch the error, continue in the middle of a message, and so read its future input.
+     */
+    private boolean isBusy;
+
     ReplayingEndpoint(MessageReader in, Object[] factories) {
         super(factories);
         this.in = in;
@@ -28,6 +35,13 @@ abstract class ReplayingEndpoint extends Endpoint {
     /** The other side has sent the message in these bytes. */
     abstract void onReceived(byte[] buffer, int offset, int length);
 
+    private void beginWork() {
+        if (isBusy) {
+            throw new InvalidRecordException("a message begins before the previous one is complete");
+        }
+        isBusy = true;
+    }
+
     private void send() {
         onSent(out.buffer(), out.size());
         out.clear();
@@ -35,39 +49,47 @@ abstract class ReplayingEndpoint extends Endpoint {
 
     @Override
     Object call(int target, int method, Object[] arguments) throws Throwable {
-        if (out.size() > 0) {
-            // Writing a message runs code of the submission, such as getMessage. Calls that this code makes must not
-            // bypass the digest.
-            throw new InvalidRecordException("a call begins inside of another message");
-        }
+        beginWork(); // also rejects calls from code that runs while a message is written, such as getMessage
         CallProtocol.writeCall(out, this, target, method, arguments);
         send();
         return awaitResult(method);
     }
 
+    /** Executes all calls of the other side, until the record ends with a {@link RecordEndedException}. */
+    final void executeAllCalls() throws Throwable {
+        beginWork();
+        awaitResult(0); // no result is expected, so the method number is only a placeholder
+    }
+
     /** Executes the calls of the other side until this side's call of {@code method} has a result. */
-    final Object awaitResult(int method) throws Throwable {
+    private Object awaitResult(int method) throws Throwable {
         while (in.hasNext()) {
             int start = in.position();
             int kind = in.readNumber(CallProtocol.CALL + BoundaryTypes.METHODS.size() - 1);
             if (kind == CallProtocol.RETURN) {
                 Object result = read(BoundaryTypes.METHODS.get(method).result());
-                onReceived(in.buffer(), start, in.position() - start);
+                endCall(start);
                 return result;
             } else if (kind == CallProtocol.RETHROW) {
-                onReceived(in.buffer(), start, in.position() - start);
+                endCall(start);
                 throw thrown == null ? new InvalidRecordException("there is no exception to throw again") : thrown;
             } else if (kind == CallProtocol.MODIFIED) {
-                onReceived(in.buffer(), start, in.position() - start);
+                endCall(start);
                 throw CallProtocol.modificationViolation(method);
             } else if (kind == CallProtocol.THROW) {
                 received = Exceptions.read(in);
-                onReceived(in.buffer(), start, in.position() - start);
+                endCall(start);
                 throw received;
             }
             executeCall(kind - CallProtocol.CALL, start);
         }
         throw new RecordEndedException();
+    }
+
+    /** The message that begins at {@code start} has ended a call of this side. The caller continues next. */
+    private void endCall(int start) {
+        onReceived(in.buffer(), start, in.position() - start);
+        isBusy = false;
     }
 
     /** Reads a value of the type {@code declared}. */
@@ -92,14 +114,22 @@ abstract class ReplayingEndpoint extends Endpoint {
             arguments[i] = read(types.get(i));
         }
         onReceived(in.buffer(), start, in.position() - start);
+        Object result;
+        isBusy = false;
         try {
-            CallProtocol.writeReturn(out, this, method, execute(target, method, arguments));
+            result = execute(target, method, arguments);
         } catch (InvalidRecordException | RecordEndedException e) {
+            isBusy = true;
             throw e;
         } catch (Throwable e) {
+            beginWork();
             thrown = e;
             CallProtocol.writeThrow(out, e, received, false);
+            send();
+            return;
         }
+        beginWork();
+        CallProtocol.writeReturn(out, this, method, result);
         send();
     }
 }

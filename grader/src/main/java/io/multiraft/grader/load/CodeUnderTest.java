@@ -25,17 +25,14 @@ public final class CodeUnderTest {
     }
 
     /**
-     * Whether an exception comes from code under test or a library that it called, and not from the grader. The
+     * Whether an exception comes from code under test, or from anything that this code has called. The
      * grader's own exceptions have a stack trace, whereas code under test can create them without one.
      */
     public static boolean hasThrown(List<StackTraceElement> frames) {
         return frames.isEmpty()
                 || frames.stream()
                         .map(StackTraceElement::getClassName)
-                        .filter(name -> CLASSES.matcher(name).matches() || name.startsWith("io.multiraft.grader."))
-                        .findFirst()
-                        .filter(name -> CLASSES.matcher(name).matches() || name.equals(ISOLATED_CALLER))
-                        .isPresent();
+                        .anyMatch(name -> CLASSES.matcher(name).matches() || name.equals(ISOLATED_CALLER));
     }
 
     /** What was thrown, its place in the code under test, and the same for each cause. */

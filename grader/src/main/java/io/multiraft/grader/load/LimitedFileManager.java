@@ -4,6 +4,8 @@ package io.multiraft.grader.load;
 import io.multiraft.grader.files.SizeLimit;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashSet;
+import java.util.Set;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.ForwardingJavaFileObject;
@@ -12,14 +14,27 @@ import javax.tools.JavaFileObject;
 
 /** Lets the compiler write classes only up to a total size. */
 final class LimitedFileManager extends ForwardingJavaFileManager<JavaFileManager> {
-    /** Counted in addition for each class, because even a small file occupies a whole block of the disk. */
+    /**
+     * Counted in addition for each class and each folder, because even a small one occupies a whole block of the disk.
+     */
     private static final int BLOCK_BYTES = 4_096;
 
     private final SizeLimit limit;
+    private final Set<String> packages = new HashSet<>();
 
     LimitedFileManager(JavaFileManager files, SizeLimit limit) {
         super(files);
         this.limit = limit;
+    }
+
+    /** Remembers the package of a class and all packages above it. Returns how many of them need a new folder. */
+    private int addPackagesOf(String className) {
+        int before = packages.size();
+        int end = className.lastIndexOf('.');
+        while (end > 0 && packages.add(className.substring(0, end))) {
+            end = className.lastIndexOf('.', end - 1);
+        }
+        return packages.size() - before;
     }
 
     @Override
@@ -28,7 +43,7 @@ final class LimitedFileManager extends ForwardingJavaFileManager<JavaFileManager
         return new ForwardingJavaFileObject<>(super.getJavaFileForOutput(location, className, kind, sibling)) {
             @Override
             public OutputStream openOutputStream() throws IOException {
-                limit.add(BLOCK_BYTES);
+                limit.add(BLOCK_BYTES * (1L + addPackagesOf(className)));
                 return limit.apply(super.openOutputStream());
             }
         };

@@ -2,9 +2,9 @@
 package io.multiraft.grader.run;
 
 import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
-import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -32,8 +33,7 @@ import java.util.stream.Collectors;
  */
 final class IncarnationVerifier implements AutoCloseable {
     /**
-     * Incarnations are collected until their inputs together exceed this size. Large batches save time, because each
-     * needs a new process. Two batches can be in memory at once.
+     * Incarnations are collected until their inputs together exceed this size. Two batches can be in memory at once.
      */
     private static final long BATCH_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
@@ -55,6 +55,8 @@ final class IncarnationVerifier implements AutoCloseable {
     private final List<Future<?>> running = new ArrayList<>();
     private final Set<TestMethod> failed = ConcurrentHashMap.newKeySet();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final Repeater forward = new Repeater();
+    private final Repeater backward = new Repeater();
     private long waitingBytes;
 
     IncarnationVerifier(Sandbox sandbox) {
@@ -77,7 +79,7 @@ final class IncarnationVerifier implements AutoCloseable {
         awaitBatches(); // otherwise a slow process would let the batches fill the memory
         waiting.forEach((kind, tasks) -> {
             Collections.shuffle(tasks, random);
-            running.add(thread.submit(() -> verifyInBothOrders(kind.classes(), tasks)));
+            running.add(thread.submit(() -> verifyInBothOrders(kind, tasks)));
         });
         waiting.clear();
         waitingBytes = 0;
@@ -109,28 +111,16 @@ final class IncarnationVerifier implements AutoCloseable {
         running.clear();
     }
 
-    private void verifyInBothOrders(CompiledLayers classes, List<Task> tasks) {
-        verify(classes, tasks);
+    private void verifyInBothOrders(ProcessKind kind, List<Task> tasks) {
+        forward.verify(kind, tasks);
         if (tasks.size() > 1) {
             Map<TestMethod, Long> counts =
                     tasks.stream().collect(Collectors.groupingBy(Task::test, Collectors.counting()));
-            verify(
-                    classes,
+            backward.verify(
+                    kind,
                     Lists.reverse(tasks).stream()
                             .filter(task -> counts.get(task.test()) <= MAX_REVERSED_INCARNATIONS)
                             .toList());
-        }
-    }
-
-    /**
-     * Verifies all {@code tasks}. If a server ends the process, its test fails, and the tasks of the other tests
-     * continue in a new process.
-     */
-    private void verify(CompiledLayers classes, List<Task> tasks) {
-        List<Task> remaining = withoutFailedTests(tasks);
-        while (!remaining.isEmpty()) {
-            int verified = verifyInOneProcess(classes, remaining);
-            remaining = withoutFailedTests(remaining.subList(verified, remaining.size()));
         }
     }
 
@@ -138,28 +128,63 @@ final class IncarnationVerifier implements AutoCloseable {
         return tasks.stream().filter(task -> !failed.contains(task.test())).toList();
     }
 
-    /** Returns the number of verified tasks, including the one that has ended the process. */
-    private int verifyInOneProcess(CompiledLayers classes, List<Task> tasks) {
-        try (SubmissionProcess process = new SubmissionProcess(sandbox, SubmissionWorker.REPEAT, classes, List.of())) {
-            Thread sender = new Thread(() -> {
-                process.flush();
-                tasks.forEach(task -> process.send(task.incarnation().input()));
-                process.flush();
-            });
-            sender.setDaemon(true);
-            sender.start();
-            for (int i = 0; i < tasks.size(); i++) {
-                Task task = tasks.get(i);
-                byte[] digest = readDigest(process);
-                if (!Arrays.equals(digest, task.incarnation().digest())) {
-                    failed.add(task.test());
+    /** Repeats incarnations in a process. It keeps this process for the next batch, because a new JVM is slow. */
+    private final class Repeater {
+        private ProcessKind processKind;
+        private SubmissionProcess process;
+
+        /**
+         * Verifies all {@code tasks}. If a server behaves differently or ends the process, its test fails, and the
+         * tasks of the other tests continue in a new process.
+         */
+        void verify(ProcessKind kind, List<Task> tasks) {
+            List<Task> remaining = withoutFailedTests(tasks);
+            while (!remaining.isEmpty()) {
+                int passed = countMatchingDigests(processFor(kind), remaining);
+                if (passed < remaining.size()) {
+                    failed.add(remaining.get(passed).test());
+                    endProcess();
                 }
-                if (digest.length == 0) {
-                    return i + 1;
-                }
+                remaining = withoutFailedTests(remaining.subList(passed, remaining.size()));
             }
-            return tasks.size();
         }
+
+        private synchronized SubmissionProcess processFor(ProcessKind kind) {
+            if (thread.isShutdown()) {
+                throw new CancellationException("the grading has ended");
+            } else if (process == null || !process.isAlive() || !kind.equals(processKind)) {
+                endProcess();
+                process = new SubmissionProcess(sandbox, SubmissionWorker.REPEAT, kind.classes(), List.of());
+                processKind = kind;
+            }
+            return process;
+        }
+
+        synchronized void endProcess() {
+            if (process != null) {
+                process.close();
+                process = null;
+            }
+        }
+    }
+
+    /** Lets {@code process} repeat the tasks, and returns the number of tasks before the first wrong digest. */
+    private static int countMatchingDigests(SubmissionProcess process, List<Task> tasks) {
+        Thread sender = new Thread(() -> {
+            process.flush();
+            tasks.forEach(task -> process.send(task.incarnation().input()));
+            process.flush();
+        });
+        sender.setDaemon(true);
+        sender.start();
+        for (int i = 0; i < tasks.size(); i++) {
+            if (!Arrays.equals(readDigest(process), tasks.get(i).incarnation().digest())) {
+                return i;
+            }
+        }
+        Uninterruptibles.joinUninterruptibly(sender); // its last flush would start the time limits again
+        process.requestCompleted();
+        return tasks.size();
     }
 
     /** The next digest; empty if the process has ended or has sent anything else. */
@@ -179,5 +204,7 @@ final class IncarnationVerifier implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        forward.endProcess();
+        backward.endProcess();
     }
 }

@@ -91,6 +91,10 @@ final class SubmissionProcess implements AutoCloseable {
         isBusy = false;
     }
 
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
     DataInputStream replies() {
         return replies;
     }

@@ -43,7 +43,8 @@ class CodeUnderTestTest {
         assertThat(CodeUnderTest.hasThrown(List.of())).isTrue();
         assertThat(CodeUnderTest.hasThrown(List.of(framework, isolatedCaller, grader)))
                 .isTrue();
-        assertThat(CodeUnderTest.hasThrown(List.of(grader, isolatedCaller))).isFalse();
+        assertThat(CodeUnderTest.hasThrown(List.of(grader, isolatedCaller))).isTrue();
+        assertThat(CodeUnderTest.hasThrown(List.of(framework, grader))).isFalse();
     }
 
     @Test
