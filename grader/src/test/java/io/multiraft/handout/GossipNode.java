@@ -35,7 +35,7 @@ final class GossipNode implements Node {
     @Override
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
-        // start also runs after a restart. Then only the storage has survived, so load the number from it.
+        // This method is also called after a restart. Only the storage survives a restart, so load the number from it.
         context.storage().get("numbers", KEY).ifPresent(stored -> highest = Keys.toLong(stored, 0));
         if (highest == 0) {
             learn(1 + context.random().nextInt(1_000_000));

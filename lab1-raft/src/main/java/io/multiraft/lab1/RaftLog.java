@@ -89,7 +89,7 @@ final class RaftLog {
     }
 
     /** The first index in this log whose entry has the same term as the entry at {@code index}. */
-    long firstIndexOfTermAt(long index) {
+    long firstIndexWithSameTerm(long index) {
         throw new TodoException("1B", "find the first entry with the same term");
     }
 

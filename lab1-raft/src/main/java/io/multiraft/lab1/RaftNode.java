@@ -48,7 +48,7 @@ final class RaftNode implements Raft {
     private static final String HEARTBEAT_TIMER = "heartbeat";
 
     /** A leader may send AppendEntries before the entries are on its own disk (Raft dissertation, section 10.2.1). */
-    private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.sentBeforeFsync();
+    private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.withoutDurabilityBarrier();
 
     private final RaftConfig config;
     private final RaftOptions options;

@@ -7,13 +7,13 @@ import java.util.Objects;
 /**
  * Options of {@link NodeContext#call}.
  *
- * @param deadline time after which a reply is ignored
- * @param beforeFsync whether the request may be sent before the durable writes of the same event are on disk. This is
- *     only safe if the request is still valid when a crash loses these writes
+ * @param deadline how long after the call a reply is still accepted
+ * @param beforeFsync whether the request may be sent before the sender's durable writes are on disk. The sender can
+ *     then crash and lose these writes after the request has left, so use this only where that does no harm
  */
 public record CallOptions(Duration deadline, boolean beforeFsync) {
 
-    /** A deadline of 5 s; the request is sent after the event's durable writes are on disk. */
+    /** A deadline of 5 s; the request is sent after the sender's durable writes are on disk. */
     public static final CallOptions DEFAULT = new CallOptions(Duration.ofSeconds(5), false);
 
     public CallOptions {
@@ -23,13 +23,13 @@ public record CallOptions(Duration deadline, boolean beforeFsync) {
         }
     }
 
-    /** These options with another deadline. */
+    /** Returns a copy of these options with a different deadline. */
     public CallOptions withDeadline(Duration newDeadline) {
         return new CallOptions(newDeadline, beforeFsync);
     }
 
-    /** These options with {@code beforeFsync = true}. */
-    public CallOptions sentBeforeFsync() {
+    /** Returns a copy of these options with {@code beforeFsync = true}. */
+    public CallOptions withoutDurabilityBarrier() {
         return new CallOptions(deadline, true);
     }
 }

@@ -53,7 +53,7 @@ abstract class HostTestBase {
     /** So long that no call expires in the send queue, even on a slow machine. */
     static final CallOptions LONG_DEADLINE = CallOptions.DEFAULT.withDeadline(Duration.ofMinutes(1));
 
-    static final CallOptions BEFORE_FSYNC = LONG_DEADLINE.sentBeforeFsync();
+    static final CallOptions BEFORE_FSYNC = LONG_DEADLINE.withoutDurabilityBarrier();
 
     @TempDir
     Path folder;

@@ -14,11 +14,11 @@ import java.util.Optional;
 
 /**
  * The state machine's keyspace: the application's records, the client sessions, and the applied index. All changes that
- * a command makes to them are written in one event and therefore atomically. After a crash the applied index always
- * matches the data, and no command is applied twice.
+ * a command makes to them are written in one event, so they are atomic. After a crash the applied index always
+ * matches the data, so no command takes effect twice.
  */
 final class AppliedState implements State {
-    private static final ByteString PROGRESS_KEY = Keys.ofText("applied");
+    private static final ByteString APPLIED_KEY = Keys.ofText("applied");
     private static final ByteString RECORD_PREFIX = Keys.ofText("record/");
     private static final ByteString SESSION_PREFIX = Keys.ofText("session/");
 
@@ -29,7 +29,7 @@ final class AppliedState implements State {
     private long appliedIndex;
     private long appliedBytes;
 
-    /** Creates the state in {@code storage}. The applied index is 0 until {@link #load} is called. */
+    /** Wraps the state that is kept in {@code storage}. The applied index is 0 until {@link #load} is called. */
     AppliedState(Storage storage) {
         this.storage = storage;
         this.records = new PrefixedStorage(storage, StateMachine.KEYSPACE, RECORD_PREFIX);
@@ -43,7 +43,7 @@ final class AppliedState implements State {
         return appliedIndex;
     }
 
-    /** The total size of all entries up to the applied index. Members with equal applied indices have equal totals. */
+    /** The total size of all entries up to the applied index. It determines when the log is compacted. */
     long appliedBytes() {
         return appliedBytes;
     }
@@ -67,9 +67,12 @@ final class AppliedState implements State {
         // TODO 2C
     }
 
-    /** Replaces the whole state with the content of {@code keyspace}, which is a snapshot of another member. */
-    void replaceWith(String keyspace) {
-        throw new TodoException("2C", "replace the state with the content of the keyspace");
+    /**
+     * Replaces the whole state with a snapshot that was received from another server and is stored in
+     * {@code snapshotKeyspace}.
+     */
+    void replaceWith(String snapshotKeyspace) {
+        throw new TodoException("2C", "replace the state with the received snapshot");
     }
 
     // ---- sessions ---------------------------------------------------------------------------------------------------

@@ -68,11 +68,11 @@ final class PendingRequests {
      * Makes {@code request} wait for {@code entry}, which Raft has accepted at {@code index}. If that index has already
      * been applied during the proposal, the request completes immediately.
      */
-    void addProposal(long index, ByteString entry, PendingRequest request) {
+    void waitForEntry(long index, ByteString entry, PendingRequest request) {
         throw new TodoException("2A", "remember which request waits for the entry at this index");
     }
 
-    /** Called after the proposed command was passed to {@link #addProposal} or rejected. */
+    /** Called after the proposed command was passed to {@link #waitForEntry} or rejected. */
     void endProposal() {
         // TODO 2A
     }

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A member of the group that replicates an application. It proposes commands to Raft, executes them once they are
+ * One server of a group that replicates an application. It proposes commands to Raft, executes them once they are
  * committed, and completes the requests that wait for them. A command takes effect when it is applied, not when it is
- * received: only then are all earlier commands known, and every member reaches the same result.
+ * received: only then are all earlier commands known, and every server reaches the same result.
  *
  * @param <C> a command of the application
  */
@@ -65,7 +65,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         raft.start(context, services);
     }
 
-    /** Restores the state that this member had before it stopped. */
+    /** Restores the state that this server had before it stopped. */
     void recover() {
         // TODO 2C
     }
@@ -88,7 +88,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     }
 
     @Override
-    public void propose(ByteString command, Consumer<Outcome> onOutcome) {
+    public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
         throw new TodoException("2A", "wrap the internal command in a LoggedCommand and propose it");
     }
 

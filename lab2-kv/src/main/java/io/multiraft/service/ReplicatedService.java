@@ -25,7 +25,7 @@ public interface ReplicatedService extends Node {
      *
      * @param onOutcome called exactly once, unless the node stops first
      */
-    void propose(ByteString command, Consumer<Outcome> onOutcome);
+    void proposeInternal(ByteString command, Consumer<Outcome> onOutcome);
 
     /**
      * Executes a read-only command. The read is linearizable: it observes every write that was acknowledged before the

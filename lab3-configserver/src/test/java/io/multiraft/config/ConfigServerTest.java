@@ -144,7 +144,7 @@ class ConfigServerTest {
         }
 
         @Override
-        public void propose(ByteString command, Consumer<Outcome> onOutcome) {
+        public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
             throw new UnsupportedOperationException();
         }
 

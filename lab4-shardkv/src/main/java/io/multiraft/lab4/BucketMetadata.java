@@ -3,8 +3,8 @@ package io.multiraft.lab4;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.node.TodoException;
-import io.multiraft.shard.group.BucketOwners;
-import io.multiraft.shard.group.FrozenCopy;
+import io.multiraft.shard.group.FrozenCopyInfo;
+import io.multiraft.shard.group.OwnerChange;
 import io.multiraft.shard.group.PreviousOwner;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
@@ -19,8 +19,8 @@ import java.util.Optional;
  *
  * @param version version of the configuration with which the group last gained or lost the bucket; without meaning if
  *     the status is {@code ABSENT}
- * @param frozenCopy the copy that the group keeps for the new owner after it has lost the bucket. If the group gains
- *     the bucket again and must pull newer data, the first chunk replaces the copy. This is safe: newer data can
+ * @param frozenCopyInfo the copy that the group keeps for the new owner after it has lost the bucket. If the group
+ *     gains the bucket again and must pull newer data, the first chunk replaces the copy. This is safe: newer data can
  *     be pulled only after the new owner has received the whole copy.
  * @param previousOwner if the status is {@code PULLING}, the group that has the data. If the bucket is unassigned and
  *     its last owner was another group, that group. Otherwise empty.
@@ -30,7 +30,7 @@ record BucketMetadata(
         int id,
         BucketStatus status,
         long version,
-        Optional<FrozenCopy> frozenCopy,
+        Optional<FrozenCopyInfo> frozenCopyInfo,
         Optional<PreviousOwner> previousOwner,
         ByteString cursor) {
 
@@ -55,7 +55,7 @@ record BucketMetadata(
      * The metadata in group {@code gid} after a change of the owner. Call this only if the current status is not
      * {@code PULLING}.
      */
-    BucketMetadata afterOwnerChange(BucketOwners move, long gid) {
+    BucketMetadata afterOwnerChange(OwnerChange move, long gid) {
         // TODO 4B
         return move.to() == gid ? serving(id, move.version()) : absent(id);
     }
@@ -74,7 +74,7 @@ record BucketMetadata(
 
     /** Whether the group has a frozen copy for the handover with this version. */
     boolean hasFrozenCopyForHandover(long handoverVersion) {
-        return frozenCopy.filter(copy -> copy.version() == handoverVersion).isPresent();
+        return frozenCopyInfo.filter(copy -> copy.version() == handoverVersion).isPresent();
     }
 
     /** The metadata after the frozen copy has been deleted. */

@@ -12,7 +12,7 @@ import io.multiraft.shard.rpc.Chunk;
  * Splits a bucket into chunks, and writes received chunks to the state. The chunks contain all records in key order,
  * followed by the sessions of the bucket's clients. The cursor of the first chunk is empty. Any other cursor consists
  * of a letter (r for records, s for sessions) and the key at which the chunk begins. A cursor does not depend on the
- * member that created it, and stays valid when that member restarts.
+ * server that created it, and stays valid when that server restarts.
  */
 final class Chunks {
     private Chunks() {}

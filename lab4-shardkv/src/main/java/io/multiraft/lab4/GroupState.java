@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * The part of the replicated state that describes the group: its current configuration, the metadata of its buckets,
- * and the pending deletions. Only committed commands change it, so it is the same on every member. The fields are a
+ * and the pending deletions. Only committed commands change it, so it is the same on every server. The fields are a
  * cache of the stored state, so that it does not have to be read for each command.
  */
 final class GroupState {
@@ -146,8 +146,8 @@ final class GroupState {
     // ---- handovers ----------------------------------------------------------------------------------------------
 
     /**
-     * Whether this member can serve requests for {@code handover}: {@code OK} if the group has a frozen copy for it,
-     * {@code NOT_YET} if this member has not applied the configuration of the handover, {@code GONE} if the group no
+     * Whether this server can serve requests for {@code handover}: {@code OK} if the group has a frozen copy for it,
+     * {@code NOT_YET} if this server has not applied the configuration of the handover, {@code GONE} if the group no
      * longer has the frozen copy.
      */
     TransferError transferStatus(Handover handover) {
@@ -178,7 +178,7 @@ final class GroupState {
     }
 
     /** Removes a pending deletion: the previous owner has deleted its frozen copy. */
-    void completeDeletion(Handover handover, State state) {
+    void confirmDeletion(Handover handover, State state) {
         throw new TodoException("4D", "remove the pending deletion");
     }
 

@@ -22,10 +22,10 @@ import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 
 /**
- * A member of a group that owns buckets (book, chapter 6: ShardKV). It passes the commands of clients to the replicated
- * service. While it is the leader, it also proposes new configurations, pulls the buckets that the group gains, and
- * asks the previous owners to delete their copies. What remains to be done follows from the {@link GroupState}, so a
- * new leader continues where its predecessor stopped.
+ * One server of a group that owns buckets (book, chapter 6: ShardKV). It passes the commands of clients to the
+ * replicated service. While it is the leader, it also proposes new configurations, pulls the buckets that the group
+ * gains, and asks the previous owners to delete their copies. What remains to be done follows from the
+ * {@link GroupState}, so a new leader continues where its predecessor stopped.
  */
 final class ShardKv implements ShardMember {
     private static final String POLL_TIMER = "shard/poll";
@@ -43,7 +43,7 @@ final class ShardKv implements ShardMember {
     /** Whether a query for a configuration, or the proposal of one, is in progress. */
     private boolean isPolling;
 
-    /** The last term in which this member has proposed a no-op. */
+    /** The last term in which this server has proposed a no-op. */
     private long lastNoOpTerm;
 
     ShardKv(long gid, Application<KvCommand> store, ShardOptions options) {
@@ -73,15 +73,15 @@ final class ShardKv implements ShardMember {
             puller.requests().expireAttempts(context.nowMicros());
             deletionRequester.requests().expireAttempts(context.nowMicros());
             proposeNoOpIfNeeded();
-            startPendingWork();
+            runBackgroundTasksNow();
         } else {
             puller.requests().cancelAll();
             deletionRequester.requests().cancelAll();
         }
     }
 
-    /** Starts all work that is necessary and not in progress, if this member is the leader. */
-    private void startPendingWork() {
+    /** If this server is the leader, starts each background task that is necessary and not in progress. */
+    private void runBackgroundTasksNow() {
         if (isLeader()) {
             pollConfig();
             puller.sendRequests();

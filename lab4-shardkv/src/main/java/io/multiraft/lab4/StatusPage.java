@@ -63,7 +63,7 @@ final class StatusPage {
                 .setStatus(bucket.status())
                 .setVersion(bucket.version())
                 .setNote(lastFailure);
-        bucket.frozenCopy()
+        bucket.frozenCopyInfo()
                 .ifPresent(copy -> result.setFrozenCopyVersion(copy.version()).setFrozenCopyNextGid(copy.nextGid()));
         if (bucket.is(BucketStatus.PULLING)) {
             bucket.previousOwner()

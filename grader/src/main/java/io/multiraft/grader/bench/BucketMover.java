@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves buckets between the groups of a running cluster, one after the other. Each bucket goes to the group with the
- * next higher gid; a bucket of the last group goes to the first group.
+ * Moves the buckets of a running cluster to other groups, one bucket at a time. Each bucket moves from its owner to the
+ * group with the next higher gid; a bucket of the last group goes to the first group.
  */
 final class BucketMover implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final BlockingConfigClient session;
+    private final BlockingConfigClient configClient;
     private final Config initialConfig;
 
     /**
@@ -30,8 +30,8 @@ final class BucketMover implements AutoCloseable {
      *
      * @throws CannotRunException if they do not reply, or if the cluster has fewer than two groups
      */
-    public BucketMover(List<Address> configServers) {
-        session = BlockingConfigClient.open(configServers, TIMEOUT);
+    BucketMover(List<Address> configServers) {
+        configClient = BlockingConfigClient.open(configServers, TIMEOUT);
         initialConfig = queryLatest();
         if (initialConfig.groups().size() < 2) {
             throw new CannotRunException("cannot move buckets: this needs two groups, but the cluster has "
@@ -40,13 +40,15 @@ final class BucketMover implements AutoCloseable {
     }
 
     private Config queryLatest() {
-        return execute(ConfigCommands.query(ConfigCommands.LATEST)) instanceof ConfigResult.Found found
-                ? found.config()
-                : initialConfig;
+        ConfigResult result = execute(ConfigCommands.query(ConfigCommands.LATEST));
+        if (result instanceof ConfigResult.Found found) {
+            return found.config();
+        }
+        throw new CannotRunException("the config servers do not return the latest configuration: " + result);
     }
 
     private ConfigResult execute(ConfigCommand command) {
-        ConfigResult result = session.execute(command);
+        ConfigResult result = configClient.execute(command);
         if (result instanceof ConfigResult.GaveUp gaveUp) {
             throw new CannotRunException("the config servers do not reply: " + gaveUp.reason());
         }
@@ -54,33 +56,33 @@ final class BucketMover implements AutoCloseable {
     }
 
     /** Number of buckets in the cluster. */
-    public int bucketCount() {
+    int bucketCount() {
         return initialConfig.buckets().size();
     }
 
     /**
-     * Makes {@code count} moves at regular intervals, first of bucket 0, then of bucket 1, and so on.
+     * Sends {@code count} Move commands at regular intervals. The first command moves bucket 0, the next one moves
+     * bucket 1, and so on, in a cycle.
      *
-     * @param delay time before the first interval
-     * @param duration time in which to make all moves
-     * @return the buckets that were moved; completes after the last move
+     * @param delay how long to wait at the beginning
+     * @param duration the moves are spread evenly over this time, which begins after {@code delay}
+     * @return the buckets for which a Move command was sent; completes after the last move
      */
-    public CompletableFuture<Set<Integer>> move(int count, Duration delay, Duration duration) {
+    CompletableFuture<Set<Integer>> move(int count, Duration delay, Duration duration) {
         return CompletableFuture.supplyAsync(() -> {
+            Set<Integer> moved = new TreeSet<>();
             try {
                 Thread.sleep(delay.toMillis());
-                Set<Integer> moved = new TreeSet<>();
                 for (int i = 0; i < count; i++) {
                     Thread.sleep(duration.toMillis() / (count + 1));
                     int bucket = i % bucketCount();
                     execute(ConfigCommands.move(bucket, nextGroup(queryLatest(), bucket)));
                     moved.add(bucket);
                 }
-                return moved;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return Set.of();
             }
+            return moved;
         });
     }
 
@@ -91,6 +93,6 @@ final class BucketMover implements AutoCloseable {
 
     @Override
     public void close() {
-        session.close();
+        configClient.close();
     }
 }

@@ -22,65 +22,69 @@ import net.jqwik.api.RandomGenerator;
 
 /**
  * Generates random faults for the sharded store. They affect single servers, whole groups, the links between groups, or
- * the config servers. As in {@link FaultGenerator}, each schedule uses only a few kinds of faults. Groups are selected
- * by the names that {@link SimulatedShardSystem} defines.
+ * the config servers. As in {@link FaultGenerator}, each run uses only a few kinds of faults, chosen at random. A fault
+ * refers to its targets by names such as {@code g1} or {@code g1-leader}, which {@link SimulatedShardSystem} defines.
  *
- * <p>Each kind is an {@code Arbitrary} of jqwik, which can only be used on the {@link JqwikThread}.
+ * <p>Some faults do not happen at a fixed time, but after a <i>trigger event</i>, for example when a group freezes a
+ * bucket.
+ *
+ * <p>Each kind of fault is described by a jqwik {@code Arbitrary}, which can only be used on the {@link JqwikThread}.
  */
 final class ShardFaultGenerator {
-    private static final String CONFIG = "config";
-    private static final String GROUPS = "groups";
+    private static final String ALL_CONFIG_SERVERS = "config";
+    private static final String ALL_GROUPS = "groups";
+    private static final String ALL_NODES = "all";
 
     private record Deployment(List<Long> gids, int nodesPerGroup) {}
 
     private final ShardProfile profile;
-    private final Map<Deployment, List<RandomGenerator<List<Fault>>>> kindsByDeployment = new LinkedHashMap<>();
+    private final Map<Deployment, List<RandomGenerator<List<Fault>>>> generatorsByDeployment = new LinkedHashMap<>();
 
     ShardFaultGenerator(ShardProfile profile) {
         this.profile = profile;
     }
 
     /**
-     * Draws the faults of a schedule for groups of {@code nodes} servers each. Chooses up to five kinds at random, then
-     * draws up to ten times from these kinds; each draw gives one or more faults.
+     * Chooses up to five kinds of faults at random, and generates the faults of one run from these kinds.
      */
-    List<Fault> randomFaults(List<Long> gids, int nodes, SimRandom random) {
-        List<RandomGenerator<List<Fault>>> allKinds = kindsByDeployment.computeIfAbsent(
-                new Deployment(gids, nodes), each -> FaultGenerator.generators(kinds(gids, nodes)));
-        List<RandomGenerator<List<Fault>>> chosenKinds = new ArrayList<>();
+    List<Fault> randomFaults(List<Long> gids, int nodesPerGroup, SimRandom random) {
+        List<RandomGenerator<List<Fault>>> allGenerators = generatorsByDeployment.computeIfAbsent(
+                new Deployment(gids, nodesPerGroup), unused -> FaultGenerator.generators(kinds(gids, nodesPerGroup)));
+        List<RandomGenerator<List<Fault>>> chosenGenerators = new ArrayList<>();
         for (int i = random.nextInt(5); i >= 0; i--) {
-            chosenKinds.add(allKinds.get(random.nextInt(allKinds.size())));
+            chosenGenerators.add(allGenerators.get(random.nextInt(allGenerators.size())));
         }
-        return FaultGenerator.draw(chosenKinds, 1 + random.nextInt(10), random);
+        return FaultGenerator.draw(chosenGenerators, 1 + random.nextInt(10), random);
     }
 
-    private List<Arbitrary<List<Fault>>> kinds(List<Long> gids, int nodes) {
+    /** An {@code Arbitrary} for each kind of fault. A kind that is listed twice is picked twice as often. */
+    private List<Arbitrary<List<Fault>>> kinds(List<Long> gids, int nodesPerGroup) {
         List<Arbitrary<List<Fault>>> all = new ArrayList<>(List.of(
-                isolateLeader(gids),
+                isolateLeaderFromAllNodes(gids),
                 isolateLeaderFromFollowers(gids),
-                crash(anySelector(gids, "-leader")),
+                crash(anyLeader(gids)),
                 crash(anyGroup(gids)),
-                powerLoss(gids, nodes),
-                crash(Arbitraries.just(GROUPS)),
-                singleFault(FaultGenerator.pause(anySelector(gids, "-leader"))),
-                singleFault(FaultGenerator.clockRate(anyServer(gids, nodes), 600, 1300, 1800)),
+                crashGroupWithStaggeredRestarts(gids, nodesPerGroup),
+                crash(Arbitraries.just(ALL_GROUPS)),
+                atRandomTime(FaultGenerator.pause(anyLeader(gids))),
+                atRandomTime(FaultGenerator.clockRate(anyServer(gids, nodesPerGroup), 600, 1300, 1800)),
                 cutOffConfigServers(gids),
                 cutOffConfigServers(gids),
-                crash(Arbitraries.of(CONFIG, "config-leader")),
+                crash(Arbitraries.of(ALL_CONFIG_SERVERS, "config-leader")),
                 loseReplies(gids),
-                singleFault(FaultGenerator.unreliableNetwork()),
+                atRandomTime(FaultGenerator.unreliableNetwork()),
                 delayMessages(gids),
                 duplicateMessages(gids),
-                crashOnEvent(Arbitraries.just(FaultGenerator.TRIGGERING_NODE)),
-                when(FaultGenerator.isolateTriggeringNode(shortDelay()))));
+                crashAfterTriggerEvent(Arbitraries.just(FaultGenerator.TRIGGERING_NODE)),
+                afterTriggerEvent(FaultGenerator.isolateTriggeringNode(shortDelay()))));
         if (profile.hasMigrations()) {
             all.add(cutBetweenGroups(gids));
             all.add(cutBetweenGroups(gids));
-            all.add(crashGroupOnEvent(gids));
-            all.add(crashGroupOnEvent(gids));
+            all.add(crashOneOrAllGroupsAfterTriggerEvent(gids));
+            all.add(crashOneOrAllGroupsAfterTriggerEvent(gids));
             all.add(delayMessages(gids));
             all.add(duplicateMessages(gids));
-            all.add(crashOnEvent(Arbitraries.just(FaultGenerator.TRIGGERING_NODE)));
+            all.add(crashAfterTriggerEvent(Arbitraries.just(FaultGenerator.TRIGGERING_NODE)));
         }
         return all;
     }
@@ -89,33 +93,37 @@ final class ShardFaultGenerator {
         return between(700 * MS, 9_000 * MS);
     }
 
-    private static Arbitrary<List<Fault>> singleFault(Arbitrary<? extends Effect> effect) {
+    private static Arbitrary<List<Fault>> atRandomTime(Arbitrary<? extends Effect> effect) {
         return FaultGenerator.singleFault(startTime(), duration(), effect);
     }
 
     private static Arbitrary<String> anyGroup(List<Long> gids) {
-        return anySelector(gids, "");
+        return Arbitraries.of(gids.stream().map(gid -> "g" + gid).toList());
     }
 
-    private static Arbitrary<String> anySelector(List<Long> gids, String suffix) {
-        return Arbitraries.of(gids.stream().map(gid -> "g" + gid + suffix).toList());
+    private static Arbitrary<String> anyLeader(List<Long> gids) {
+        return Arbitraries.of(gids.stream().map(gid -> "g" + gid + "-leader").toList());
     }
 
-    private static Arbitrary<String> anyServer(List<Long> gids, int nodes) {
+    private static Arbitrary<String> anyServer(List<Long> gids, int nodesPerGroup) {
         return Combinators.combine(
                         anyGroup(gids),
-                        Arbitraries.integers().between(1, nodes).withDistribution(RandomDistribution.uniform()))
+                        Arbitraries.integers().between(1, nodesPerGroup).withDistribution(RandomDistribution.uniform()))
                 .as((group, number) -> group + "-" + number);
     }
 
-    private static Arbitrary<List<Fault>> isolateLeader(List<Long> gids) {
-        return singleFault(
-                anySelector(gids, "-leader").map(target -> Effect.Cut.twoWay(List.of(target), List.of("!" + target))));
+    private static String allExcept(String target) {
+        return "!" + target;
     }
 
-    /** The leader of a group cannot reach its followers, but all other nodes can reach it. */
+    private static Arbitrary<List<Fault>> isolateLeaderFromAllNodes(List<Long> gids) {
+        return atRandomTime(
+                anyLeader(gids).map(target -> Effect.Cut.twoWay(List.of(target), List.of(allExcept(target)))));
+    }
+
+    /** Cuts the links between a leader and its followers. Clients and other groups can still reach the leader. */
     private static Arbitrary<List<Fault>> isolateLeaderFromFollowers(List<Long> gids) {
-        return singleFault(anyGroup(gids)
+        return atRandomTime(anyGroup(gids)
                 .map(group -> Effect.Cut.twoWay(List.of(group + "-leader"), List.of(group + "-followers"))));
     }
 
@@ -123,37 +131,45 @@ final class ShardFaultGenerator {
         return FaultGenerator.singleFault(startTime(), downtime(), FaultGenerator.crash(targets));
     }
 
-    /** All servers of a group crash at the same time, and restart at different times. */
-    private static Arbitrary<List<Fault>> powerLoss(List<Long> gids, int nodes) {
+    /** A power loss: all servers of a group crash at once, and each restarts at a different time. */
+    private static Arbitrary<List<Fault>> crashGroupWithStaggeredRestarts(List<Long> gids, int nodesPerGroup) {
         Arbitrary<List<String>> servers = anyGroup(gids)
-                .map(group -> IntStream.rangeClosed(1, nodes)
+                .map(group -> IntStream.rangeClosed(1, nodesPerGroup)
                         .mapToObj(number -> group + "-" + number)
                         .toList());
-        return FaultGenerator.powerLoss(startTime(), servers, nodes);
+        return FaultGenerator.powerLoss(startTime(), servers, nodesPerGroup);
     }
 
-    /** Some or all nodes cannot reach the config servers, or do not receive their replies. */
+    /**
+     * Cuts off all config servers, or only their leader, from one of these: a group, a group's leader, all groups, or
+     * all nodes. The cut can be one-way.
+     */
     private static Arbitrary<List<Fault>> cutOffConfigServers(List<Long> gids) {
         Arbitrary<String> targets =
-                Arbitraries.oneOf(anyGroup(gids), anySelector(gids, "-leader"), Arbitraries.of(GROUPS, "all"));
-        return singleFault(
-                Combinators.combine(targets, Arbitraries.of(CONFIG, "config-leader"), Arbitraries.of(true, false))
-                        .as((target, config, bothWays) -> new Effect.Cut(List.of(config), List.of(target), bothWays)));
+                Arbitraries.oneOf(anyGroup(gids), anyLeader(gids), Arbitraries.of(ALL_GROUPS, ALL_NODES));
+        return atRandomTime(Combinators.combine(
+                        targets, Arbitraries.of(ALL_CONFIG_SERVERS, "config-leader"), Arbitraries.of(true, false))
+                .as((target, configServers, bothWays) ->
+                        new Effect.Cut(List.of(configServers), List.of(target), bothWays)));
     }
 
-    /** Requests of clients arrive at a group, but its replies are lost. */
+    /** A group receives the requests of clients, but its replies to them are lost. */
     private static Arbitrary<List<Fault>> loseReplies(List<Long> gids) {
-        return singleFault(anyGroup(gids).map(group -> Effect.Cut.oneWay(List.of(group), List.of("clients"))));
+        return atRandomTime(anyGroup(gids).map(group -> Effect.Cut.oneWay(List.of(group), List.of("clients"))));
     }
 
+    /**
+     * Picks two groups at random and cuts the links between them. The cut can be one-way. If the same group is picked
+     * twice, its servers are cut off from each other and from all other groups.
+     */
     private static Arbitrary<List<Fault>> cutBetweenGroups(List<Long> gids) {
-        return singleFault(Combinators.combine(anyGroup(gids), anyGroup(gids), Arbitraries.of(true, false))
+        return atRandomTime(Combinators.combine(anyGroup(gids), anyGroup(gids), Arbitraries.of(true, false))
                 .as((from, to, bothWays) ->
-                        new Effect.Cut(List.of(from), List.of(from.equals(to) ? GROUPS : to), bothWays)));
+                        new Effect.Cut(List.of(from), List.of(from.equals(to) ? ALL_GROUPS : to), bothWays)));
     }
 
-    private static Arbitrary<String> anyGroupOrAll(List<Long> gids) {
-        return Arbitraries.oneOf(anyGroup(gids), Arbitraries.just("all"));
+    private static Arbitrary<String> anyGroupOrAllNodes(List<Long> gids) {
+        return Arbitraries.oneOf(anyGroup(gids), Arbitraries.just(ALL_NODES));
     }
 
     /** Delays messages for so long that the configuration may have changed when they arrive. */
@@ -164,11 +180,11 @@ final class ShardFaultGenerator {
                 Combinators.combine(
                                 Arbitraries.of(profile.methods()),
                                 Arbitraries.of(true, false),
-                                anyGroupOrAll(gids),
+                                anyGroupOrAllNodes(gids),
                                 Arbitraries.of(1, 2, 4),
                                 between(200 * MS, 5_000 * MS))
-                        .as((method, replies, target, count, delay) ->
-                                FaultGenerator.delay(List.of(target), method, replies, count, delay)));
+                        .as((method, delaysReplies, target, count, delay) ->
+                                FaultGenerator.delay(List.of(target), method, delaysReplies, count, delay)));
     }
 
     /** Duplicates requests or replies that are sent by the servers of one group, or by all nodes. */
@@ -176,26 +192,27 @@ final class ShardFaultGenerator {
         return FaultGenerator.singleFault(
                 startTime(),
                 Arbitraries.just(2_000 * MS),
-                FaultGenerator.duplicateMessages(profile.methods(), anyGroupOrAll(gids), 5_000 * MS));
+                FaultGenerator.duplicateMessages(profile.methods(), anyGroupOrAllNodes(gids), 5_000 * MS));
     }
 
-    private Arbitrary<List<Fault>> when(Arbitrary<Fault> then) {
-        return FaultGenerator.when(startTime(), profile.faultTriggeringEvents(), then);
+    /** Injects {@code fault} after a trigger event. */
+    private Arbitrary<List<Fault>> afterTriggerEvent(Arbitrary<Fault> fault) {
+        return FaultGenerator.when(startTime(), profile.faultTriggeringEvents(), fault);
     }
 
     /**
-     * A delay that is so short that a command proposed at the trigger event is not committed yet, or has only just been
-     * committed.
+     * The time from a trigger event to its fault, in microseconds. A trigger event often makes the leader propose a
+     * command. The delays are short, so that the fault often hits before this command is committed.
      */
     private static Arbitrary<Long> shortDelay() {
         return Arbitraries.of(0L, 200L, 200L, 1_000L, 3 * MS);
     }
 
-    private Arbitrary<List<Fault>> crashOnEvent(Arbitrary<String> targets) {
-        return when(FaultGenerator.fault(shortDelay(), downtime(), FaultGenerator.crash(targets)));
+    private Arbitrary<List<Fault>> crashAfterTriggerEvent(Arbitrary<String> targets) {
+        return afterTriggerEvent(FaultGenerator.fault(shortDelay(), downtime(), FaultGenerator.crash(targets)));
     }
 
-    private Arbitrary<List<Fault>> crashGroupOnEvent(List<Long> gids) {
-        return crashOnEvent(Arbitraries.oneOf(anyGroup(gids), Arbitraries.just(GROUPS)));
+    private Arbitrary<List<Fault>> crashOneOrAllGroupsAfterTriggerEvent(List<Long> gids) {
+        return crashAfterTriggerEvent(Arbitraries.oneOf(anyGroup(gids), Arbitraries.just(ALL_GROUPS)));
     }
 }

@@ -81,7 +81,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final WrittenRecords writtenRecords;
     private final BucketOracle bucketOracle;
     private final ShardTriggerEvents triggerEvents;
-    private final LastHandoverMessages lastHandoverMessages = new LastHandoverMessages();
+    private final LastHandoverMessages lastHandoverMessages;
     private ClientNode<ConfigCommand, ConfigResult> admin;
     private ScriptedPeer statusClient;
     private final Map<Address, StatusReply> statuses = new HashMap<>();
@@ -107,6 +107,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(bucketOracle);
         simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
         simulation.addObserver(triggerEvents);
+        lastHandoverMessages = new LastHandoverMessages(simulation);
         simulation.addObserver(lastHandoverMessages);
         simulation.faults().defineSelector("groups", gidByServer::keySet);
         simulation.faults().defineSelector("leader", this::leaders);
@@ -432,7 +433,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         Map<Long, List<BucketState>> byPreviousOwner = status.getBucketsList().stream()
                 .filter(bucket -> bucket.getStatus() == BucketStatus.PULLING)
                 .collect(Collectors.groupingBy(BucketState::getFromGid, TreeMap::new, Collectors.toList()));
-        return "configuration version " + status.getConfigVersion()
+        return (status.getConfigVersion() == 0
+                        ? "no configuration yet"
+                        : "configuration version " + status.getConfigVersion())
                 + byPreviousOwner.values().stream().map(this::describeAwaited).collect(Collectors.joining());
     }
 

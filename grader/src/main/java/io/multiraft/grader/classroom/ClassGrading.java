@@ -140,7 +140,7 @@ public final class ClassGrading {
             result = withoutPoints(name, status, e.getMessage(), null, plan.settings());
         } catch (IOException | UncheckedIOException | InvalidPathException | OutOfMemoryError e) {
             result = withoutPoints(name, Status.ERROR, "reading the submission failed: " + e, null, plan.settings());
-            if (earlier.map(SubmissionResult::why).isPresent()) {
+            if (earlier.map(SubmissionResult::regradeReason).isPresent()) {
                 // the cause may be temporary, and the next grading could not restore the instructor's regrade
                 report(result, true, listener);
                 return;

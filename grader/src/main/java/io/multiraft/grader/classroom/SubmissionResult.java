@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.report.GradeReport;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ import java.util.Locale;
  * @param code hash of the student's code; null if none was found
  * @param settings what else the result depends on
  * @param report points and failures; null if the grader has written none
- * @param why reason given to {@code ./lab class regrade}; null if {@code ./lab class grade} has created this result
+ * @param regradeReason reason given to {@code ./lab class regrade}; null if {@code ./lab class grade} has created this
+ *     result
  * @param earlier the results that {@code ./lab class regrade} has replaced, newest first; their own {@code earlier}
  *     lists are empty
  */
@@ -32,7 +34,7 @@ public record SubmissionResult(
         long max,
         String code,
         Settings settings,
-        String why,
+        @JsonProperty("why") String regradeReason,
         GradeReport report,
         List<SubmissionResult> earlier) {
 
@@ -61,7 +63,7 @@ public record SubmissionResult(
         }
 
         /** The status in tables. */
-        public String words() {
+        public String description() {
             return words;
         }
 
@@ -104,22 +106,22 @@ public record SubmissionResult(
      */
     boolean isStillValid(String currentHash, Settings currentSettings) {
         return currentHash.equals(code)
-                && (why != null
+                && (regradeReason != null
                         || (EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES, Status.TIMED_OUT)
                                         .contains(status)
                                 && currentSettings.equals(settings)));
     }
 
     /** A copy of this result that replaces {@code replaced} and keeps it in {@link #earlier}. */
-    SubmissionResult replacing(SubmissionResult replaced, String whyAgain) {
+    SubmissionResult replacing(SubmissionResult replaced, String newRegradeReason) {
         List<SubmissionResult> all = new ArrayList<>();
-        all.add(replaced.with(replaced.why, List.of()));
+        all.add(replaced.with(replaced.regradeReason, List.of()));
         all.addAll(replaced.earlier);
-        return with(whyAgain, all);
+        return with(newRegradeReason, all);
     }
 
-    private SubmissionResult with(String newWhy, List<SubmissionResult> newEarlier) {
+    private SubmissionResult with(String newRegradeReason, List<SubmissionResult> newEarlier) {
         return new SubmissionResult(
-                lab, submission, status, reason, score, max, code, settings, newWhy, report, newEarlier);
+                lab, submission, status, reason, score, max, code, settings, newRegradeReason, report, newEarlier);
     }
 }

@@ -92,7 +92,7 @@ final class ReplayCommand implements Callable<Integer> {
         TestCase testCase = testCase(stored == null ? test : stored.test());
         RunInput input = stored == null
                 ? new RunInput.Seed(Optional.ofNullable(seed).orElseGet(testCase::firstSeed))
-                : new RunInput.Scheduled(stored.schedule());
+                : new RunInput.WithSchedule(stored.schedule());
         int jobs = 1;
         Grading grading = new Grading(LabHome.path(), choice, input.seed(), jobs, (completed, total, events) -> {});
         try (TemporaryFolder folder = new TemporaryFolder("lab-replay")) {

@@ -82,7 +82,7 @@ public final class ScriptedRaft implements Raft {
             new KvServer(service).start(context, services);
             services.handleTask(
                     PROPOSE,
-                    (command, reply) -> service.propose(
+                    (command, reply) -> service.proposeInternal(
                             command,
                             outcome -> reply.send(KvServer.toReply(outcome).toByteString())));
         }

@@ -41,17 +41,18 @@ final class ReferenceDetector {
         List<Skeleton.ReferenceFile> reference = Skeleton.labs(home).stream()
                 .flatMap(lab -> Skeleton.referenceFiles(home, lab).stream())
                 .toList();
-        Map<String, BitSet> linesOfSteps = new HashMap<>();
+        Map<String, BitSet> studentLineNumbers = new HashMap<>();
         for (Skeleton.ReferenceFile file : reference) {
-            sources.add(file.path(), file.source(), file.linesOfSteps()::get);
-            linesOfSteps.put(file.path().replaceAll("^solutions/src/main/java/|\\.java$", ""), file.linesOfSteps());
+            sources.add(file.path(), file.source(), file.studentLineNumbers()::get);
+            studentLineNumbers.put(
+                    file.path().replaceAll("^solutions/src/main/java/|\\.java$", ""), file.studentLineNumbers());
         }
         for (Skeleton.ReferenceFile file : reference) {
-            sources.remove(file.source(), line -> !file.linesOfSteps().get(line)); // students get these lines
+            sources.remove(file.source(), line -> !file.studentLineNumbers().get(line)); // students get these lines
         }
         for (CompiledPackage compiled : compiledReference(home)) {
             Jar.ofFolder(Path.of(compiled.folder())).entries().forEach((name, content) -> {
-                BitSet lines = linesOfSteps.get(name.replaceAll("(\\$.*)?\\.class$", ""));
+                BitSet lines = studentLineNumbers.get(name.replaceAll("(\\$.*)?\\.class$", ""));
                 if (lines != null) {
                     methods.add(content, lines::get);
                 }

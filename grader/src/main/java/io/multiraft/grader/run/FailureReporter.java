@@ -84,7 +84,7 @@ final class FailureReporter {
                 .map(schedule -> shrink(planned, failed, schedule, originalFile, file))
                 .orElse(failed);
         RunInput input = shrunk.run().input();
-        Path scheduleFile = input instanceof RunInput.Scheduled ? file : null;
+        Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
         boolean traced = writeTrace(planned, input, trace);
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();

@@ -61,7 +61,7 @@ public final class Grading {
 
     private record Slice(Tally tally, long firstRun, long endRunExclusive) {}
 
-    /** Total number of random runs that decide whether a student's lower lab is correct enough to build on. */
+    /** Total number of random runs that decide whether a student's earlier lab is correct enough to build on. */
     private static final long LOWER_LAB_RUNS = 300;
 
     private final Path home;
@@ -113,22 +113,22 @@ public final class Grading {
         this.planner = new TestPlanner(
                 requested,
                 compiler,
-                new LowerLabResults(compiler, lowerLabSeeds(seeds), isolation.isPresent(), this::gradeQuickly));
+                new EarlierLabResults(compiler, earlierLabSeeds(seeds), isolation.isPresent(), this::gradeQuickly));
         this.seeds = seeds;
         this.jobs = jobs;
         this.progress = progress;
     }
 
     /**
-     * The seeds with which lower labs are graded. Seeds that students know are replaced by fixed ones, so that all such
-     * gradings share one cached result. Secret seeds are kept.
+     * The seeds with which earlier labs are graded. Seeds that students know are replaced by fixed ones, so that all
+     * such gradings share one cached result. Secret seeds are kept.
      */
-    static RunSeeds lowerLabSeeds(RunSeeds seeds) {
+    static RunSeeds earlierLabSeeds(RunSeeds seeds) {
         return seeds.isSecret() ? seeds : RunSeeds.from(1);
     }
 
     private GradeReport gradeQuickly(String lab, ImplementationChoice choice) {
-        return new Grading(home, choice, lowerLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
+        return new Grading(home, choice, earlierLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
                 .grade(new TestCatalogue().select(List.of(lab)), LOWER_LAB_RUNS, true);
     }
 

@@ -7,7 +7,7 @@ import io.multiraft.grader.sim.Schedule;
 
 /** What a single run depends on, besides the test and the code under test. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-@JsonSubTypes({@JsonSubTypes.Type(RunInput.Seed.class), @JsonSubTypes.Type(RunInput.Scheduled.class)})
+@JsonSubTypes({@JsonSubTypes.Type(RunInput.Seed.class), @JsonSubTypes.Type(RunInput.WithSchedule.class)})
 public sealed interface RunInput {
 
     /** The seed of the run. */
@@ -17,7 +17,7 @@ public sealed interface RunInput {
     record Seed(long seed) implements RunInput {}
 
     /** The run follows a fault schedule, which contains the seed. */
-    record Scheduled(Schedule schedule) implements RunInput {
+    record WithSchedule(Schedule schedule) implements RunInput {
         @Override
         public long seed() {
             return schedule.seed();

@@ -57,7 +57,9 @@ public sealed interface RunOutcome {
 
         /** The fault schedule of the run; empty if it had none. */
         Optional<Schedule> schedule() {
-            return input instanceof RunInput.Scheduled scheduled ? Optional.of(scheduled.schedule()) : Optional.empty();
+            return input instanceof RunInput.WithSchedule scheduled
+                    ? Optional.of(scheduled.schedule())
+                    : Optional.empty();
         }
     }
 
@@ -115,7 +117,7 @@ public sealed interface RunOutcome {
 
     /**
      * A run reached code that is still to be written; {@code message} says what this code must do. {@code run} is null
-     * if the test was not run, because the tests of a lower lab have reached such code.
+     * if the test was not run, because the tests of an earlier lab have reached such code.
      */
     record NotStarted(RunTotals totals, String message, LastRun run) implements RunOutcome {
         @Override
@@ -134,7 +136,7 @@ public sealed interface RunOutcome {
         }
     }
 
-    /** The test was not run, for example because a lower lab does not work yet. */
+    /** The test was not run, for example because an earlier lab does not work yet. */
     record NotRun(String message) implements RunOutcome {
         @Override
         public GradeReport.Status status() {

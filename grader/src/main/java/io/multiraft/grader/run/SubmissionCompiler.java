@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class SubmissionCompiler implements LayerCompiler.Compilation {
     private static final int MAX_SECONDS = 300;
     private static final int MAX_ERROR_BYTES = 1 << 20;
-    private static final List<String> OPTIONS =
+    private static final List<String> JVM_OPTIONS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
     private final Sandbox sandbox;
@@ -30,9 +30,11 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
     }
 
     /**
-     * Entry point of the child process. It prints why the sources do not compile; nothing if they do.
+     * Entry point of the child process. If the sources do not compile, it prints the errors. Otherwise it prints
+     * nothing.
      *
-     * @param args name, source folder and package of the sources; target folder; class path
+     * @param args five arguments: the name of the {@link SourceTree}, its root folder, its package, the target folder
+     *     and the class path
      */
     public static void main(String[] args) throws IOException {
         SourceTree tree = new SourceTree(args[0], Path.of(args[1]), args[2]);
@@ -48,15 +50,15 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
 
     @Override
     public void compile(SourceTree tree, List<Path> classPath, Path target) throws IOException {
-        List<String> program = List.of(
+        List<String> mainClassAndArguments = List.of(
                 SubmissionCompiler.class.getName(),
                 tree.name(),
                 tree.root().toAbsolutePath().toString(),
                 tree.packageName(),
                 target.toAbsolutePath().toString(),
                 classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-        Process process =
-                sandbox.startCompiler(OPTIONS, program, tree.folder().toAbsolutePath(), target.toAbsolutePath());
+        Process process = sandbox.startCompiler(
+                JVM_OPTIONS, mainClassAndArguments, tree.folder().toAbsolutePath(), target.toAbsolutePath());
         process.getOutputStream().close();
         CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
         String errors = new String(process.getInputStream().readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
@@ -65,7 +67,7 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
                     errors.isEmpty()
-                            ? "the compiler needs too much time or memory for this code"
+                            ? "the compiler was stopped, probably because compiling this code takes too much time or memory"
                             : errors.replace(target.toAbsolutePath() + File.separator, ""));
         }
     }

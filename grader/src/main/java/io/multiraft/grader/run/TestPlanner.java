@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Decides which implementation of each layer a test runs on. Layers of the test's own lab come from the requested
- * implementation. Layers of lower labs also come from it, if they pass the steps that the test depends on. Otherwise
+ * implementation. Layers of earlier labs also come from it, if they pass the steps that the test depends on. Otherwise
  * the reference replaces them, so that students can work on a later lab although an earlier one still has bugs.
  */
 final class TestPlanner {
@@ -23,13 +23,13 @@ final class TestPlanner {
     /** In this step students extend their own Raft with ReadIndex, so the reference's Raft cannot replace it. */
     private static final String READ_INDEX_STEP = "2D";
 
-    /** Steps of lower labs that a step depends on; steps that are not listed depend on all steps of lower labs. */
-    private static final Map<String, Set<String>> REQUIRED_LOWER_STEPS =
+    /** Steps of earlier labs that a step depends on; steps that are not listed depend on all steps of earlier labs. */
+    private static final Map<String, Set<String>> REQUIRED_EARLIER_STEPS =
             Map.of("2A", Set.of("1A", "1B"), "2B", Set.of("1A", "1B"));
 
     private final ImplementationChoice requested;
     private final LayerCompiler compiler;
-    private final LowerLabResults lowerLabs;
+    private final EarlierLabResults earlierLabs;
     private final Set<String> notes = new LinkedHashSet<>();
 
     /**
@@ -37,10 +37,10 @@ final class TestPlanner {
      *
      * @param requested the user's choice; layers that it names individually are never replaced
      */
-    TestPlanner(ImplementationChoice requested, LayerCompiler compiler, LowerLabResults lowerLabs) {
+    TestPlanner(ImplementationChoice requested, LayerCompiler compiler, EarlierLabResults earlierLabs) {
         this.requested = requested;
         this.compiler = compiler;
-        this.lowerLabs = lowerLabs;
+        this.earlierLabs = earlierLabs;
     }
 
     /** Decisions that users may not expect, one sentence each. */
@@ -49,7 +49,7 @@ final class TestPlanner {
     }
 
     /**
-     * Returns {@code test} with the implementation that it runs on. May grade lower labs first.
+     * Returns {@code test} with the implementation that it runs on. May grade earlier labs first.
      *
      * @throws ImplementationException if the requested implementation is missing or does not compile
      */
@@ -73,7 +73,7 @@ final class TestPlanner {
         String requestedImplementation = requested.of(layer);
         if (requested.overrides().containsKey(layer)
                 || requestedImplementation.equals(REFERENCE)
-                || !lowerLabs.hasReference(layer)) {
+                || !earlierLabs.hasReferenceSolutionsUpTo(layer)) {
             return requestedImplementation;
         }
         Optional<String> problem = problemWith(layer, requestedImplementation, test);
@@ -83,7 +83,7 @@ final class TestPlanner {
     }
 
     private Optional<String> problemWith(Layer layer, String implementation, TestCase test) {
-        return lowerLabs.resultOf(layer, implementation).firstProblem(REQUIRED_LOWER_STEPS.get(test.step()));
+        return earlierLabs.resultOf(layer, implementation).firstProblem(REQUIRED_EARLIER_STEPS.get(test.step()));
     }
 
     private String studentRaft() {
@@ -100,7 +100,7 @@ final class TestPlanner {
         if (!test.step().equals(READ_INDEX_STEP) || raft.equals(REFERENCE)) {
             return Optional.empty();
         }
-        LowerLabResults.LabResult result = lowerLabs.resultOf(Layer.RAFT, raft);
+        EarlierLabResults.LabResult result = earlierLabs.resultOf(Layer.RAFT, raft);
         if (!result.nextTask().isEmpty()) {
             return Optional.of(new RunOutcome.NotStarted(RunTotals.NONE, result.nextTask(), /* run= */ null));
         }

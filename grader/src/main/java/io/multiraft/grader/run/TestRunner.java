@@ -83,7 +83,7 @@ final class TestRunner {
 
     private GradingSession sessionFor(RunInput input) {
         GradingSession session = new GradingSession(implementations, input.seed());
-        return input instanceof RunInput.Scheduled scheduled
+        return input instanceof RunInput.WithSchedule scheduled
                 ? session.limitToSchedule(scheduled.schedule())
                 : session.limitToSeed(input.seed());
     }
@@ -114,7 +114,7 @@ final class TestRunner {
     }
 
     private RunOutcome runUnderSchedule(RunRequest request, Schedule schedule) {
-        return runTest(request, sessionFor(new RunInput.Scheduled(schedule)));
+        return runTest(request, sessionFor(new RunInput.WithSchedule(schedule)));
     }
 
     private RunOutcome executeTraced(RunRequest.TracedRun request) {
@@ -245,7 +245,7 @@ final class TestRunner {
     private static RunOutcome.LastRun lastRun(GradingSession session) {
         RunMetrics metrics = session.metrics();
         RunInput input = metrics.schedule()
-                .<RunInput>map(RunInput.Scheduled::new)
+                .<RunInput>map(RunInput.WithSchedule::new)
                 .orElseGet(() -> new RunInput.Seed(session.currentSeed()));
         return new RunOutcome.LastRun(
                 input,

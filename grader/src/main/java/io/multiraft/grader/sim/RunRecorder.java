@@ -23,10 +23,10 @@ public interface RunRecorder {
      *
      * @param message the request or reply that the event comes from; null for other events
      */
-    default void onHandle(SimNode node, NodeEvent event, Message message) {}
+    default void beforeHandler(SimNode node, NodeEvent event, Message message) {}
 
     /** The node has handled the event. Its messages are sent later if they have to wait for the disk. */
-    default void onHandled(SimNode node, List<NodeEffect> effects) {}
+    default void afterHandler(SimNode node, List<NodeEffect> effects) {}
 
     /**
      * A node or a scripted peer sends a message. This is called before {@link Observer#onSend}, which is not called at
@@ -41,5 +41,5 @@ public interface RunRecorder {
     default void onEnRoute(Message message, long arrivalMicros) {}
 
     /** A scripted peer receives a message. */
-    default void onReceivedByScript(Message message) {}
+    default void onReceivedByScriptedNode(Message message) {}
 }

@@ -209,7 +209,7 @@ public final class Simulation {
         ScriptedPeer peer = scriptedPeers.isEmpty() ? null : scriptedPeers.get(message.to());
         if (peer != null) {
             if (recorder != null) {
-                recorder.onReceivedByScript(message);
+                recorder.onReceivedByScriptedNode(message);
                 record(message.to(), "receives", text(message));
             }
             peer.receive(message);
@@ -303,12 +303,15 @@ public final class Simulation {
 
     private Batch handle(SimNode node, SimNode.MailboxEntry entry, Batch batch) {
         if (recorder != null) {
-            recorder.onHandle(node, entry.event(), entry.message());
+            recorder.beforeHandler(node, entry.event(), entry.message());
             record(
                     node.address(),
                     "handles",
                     entry.message() != null
                             ? text(entry.message())
+                                    + (isIgnored(entry.message())
+                                            ? " (after the deadline of the call, so the callback does not run)"
+                                            : "")
                             : entry.event().summary());
         }
         hash.add(now);
@@ -323,7 +326,7 @@ public final class Simulation {
         }
         List<NodeEffect> effects = deliver(node, entry);
         if (recorder != null) {
-            recorder.onHandled(node, effects);
+            recorder.afterHandler(node, effects);
         }
         for (NodeEffect effect : effects) {
             processEffect(node, effect, batch);
@@ -331,10 +334,20 @@ public final class Simulation {
         return batch;
     }
 
+    /** Whether {@code message} is a reply that its receiver would ignore now, because the deadline has passed. */
+    public boolean isIgnored(Message message) {
+        return message.isReply()
+                && !isScripted(message.to())
+                && node(message.to()).ignores(message, now);
+    }
+
     private List<NodeEffect> deliver(SimNode node, SimNode.MailboxEntry entry) {
         runningNode = node;
         try {
-            return node.port().deliver(entry.event(), node.localTime(now));
+            CallbackFailure.reset();
+            List<NodeEffect> effects = node.port().deliver(entry.event(), node.localTime(now));
+            CallbackFailure.rethrow();
+            return effects;
         } catch (Throwable e) {
             throw failure(node, "handled " + entry.summary(), e);
         } finally {

@@ -64,9 +64,9 @@ public record Skeleton(String module, Map<String, String> files) {
      * A source file of the reference solution.
      *
      * @param path path relative to the root of the repository
-     * @param linesOfSteps numbers of the lines that students write themselves in some step; the first line is 1
+     * @param studentLineNumbers numbers of the lines that students write themselves in some step; the first line is 1
      */
-    public record ReferenceFile(String path, String source, BitSet linesOfSteps) {}
+    public record ReferenceFile(String path, String source, BitSet studentLineNumbers) {}
 
     /** The source files of the reference solution of {@code lab}. */
     public static List<ReferenceFile> referenceFiles(Path home, String lab) {
@@ -76,7 +76,7 @@ public record Skeleton(String module, Map<String, String> files) {
 
     private static ReferenceFile referenceFile(Path home, Path file) {
         String source = FileAccess.read(file);
-        return new ReferenceFile(FileAccess.relativePath(home, file), source, StepRegions.linesOfSteps(source));
+        return new ReferenceFile(FileAccess.relativePath(home, file), source, StepRegions.studentLineNumbers(source));
     }
 
     /** The name of the folder with the module of {@code lab}, for example {@code lab1-raft}. */

@@ -18,8 +18,10 @@ import java.util.regex.Pattern;
  * // endregion
  * </pre>
  *
- * <p>A region with a bar is the body of a method; if it is omitted, the text after the bar replaces it. A region
- * without a bar consists of whole members of a class and is omitted without replacement. Regions must not be nested.
+ * <p>If the marker contains the character {@code |}, the region is the body of a method. When such a region is removed,
+ * the code after the {@code |} takes its place. Unless that code throws a {@code TodoException}, a TODO comment is
+ * added above it. A region whose marker has no {@code |} consists of whole fields or methods, and is removed without
+ * replacement. Regions must not be nested.
  */
 final class StepRegions {
     private static final Pattern BEGIN = Pattern.compile("( *)// region (\\d[A-Z])(?: (\\|)(.*))?");
@@ -27,7 +29,7 @@ final class StepRegions {
 
     private final String fileName;
     private final Predicate<String> isOmitted;
-    private final List<String> lines = new ArrayList<>();
+    private final List<String> outputLines = new ArrayList<>();
     private String step; // step of the current region, or null
 
     private StepRegions(String fileName, Predicate<String> isOmitted) {
@@ -36,25 +38,29 @@ final class StepRegions {
     }
 
     /**
-     * Returns the lines of {@code source} without the markers, and without the regions of the steps for which
-     * {@code isOmitted} is true.
+     * Returns the lines of {@code source} without the markers. Regions of the steps for which {@code isOmitted} is true
+     * are removed or replaced.
      *
      * @throws IllegalArgumentException if a marker is invalid; the message names the file and line
      */
     static List<String> strip(String fileName, String source, Predicate<String> isOmitted) {
         StepRegions regions = new StepRegions(fileName, isOmitted);
-        List<String> all = source.lines().toList();
-        for (int i = 0; i < all.size(); i++) {
-            regions.processLine(i + 1, all.get(i));
+        List<String> sourceLines = source.lines().toList();
+        for (int i = 0; i < sourceLines.size(); i++) {
+            regions.processLine(i + 1, sourceLines.get(i));
         }
         if (regions.step != null) {
-            throw regions.syntaxError(all.size(), "the region of step " + regions.step + " has no // endregion");
+            throw regions.syntaxError(
+                    sourceLines.size(), "the region of step " + regions.step + " has no // endregion");
         }
-        return regions.lines;
+        return regions.outputLines;
     }
 
-    /** Numbers of the lines that students write themselves in some step. The first line of {@code source} is 1. */
-    static BitSet linesOfSteps(String source) {
+    /**
+     * The line numbers of all lines inside a region, that is, of the lines that students write. The first line of
+     * {@code source} is 1.
+     */
+    static BitSet studentLineNumbers(String source) {
         BitSet numbers = new BitSet();
         int number = 0;
         boolean inRegion = false;
@@ -85,7 +91,7 @@ final class StepRegions {
                     number,
                     "invalid marker; write \"// region 1A\", \"// region 1A | REPLACEMENT\" or \"// endregion\"");
         } else if (step == null || !isOmitted.test(step)) {
-            lines.add(line);
+            outputLines.add(line);
         }
     }
 
@@ -98,10 +104,10 @@ final class StepRegions {
         if (isOmitted.test(step) && isMethodBody) {
             String replacement = marker.group(4).strip();
             if (!replacement.contains("TodoException")) {
-                lines.add(marker.group(1) + "// TODO " + step);
+                outputLines.add(marker.group(1) + "// TODO " + step);
             }
             if (!replacement.isEmpty()) {
-                lines.add(marker.group(1) + replacement);
+                outputLines.add(marker.group(1) + replacement);
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -117,8 +118,8 @@ final class ClientCommand {
      */
     void complete(KvResult newResult, long nowMicros) {
         if (result.isPresent()) {
-            throw new IllegalStateException("a command can have only one result. " + name + " had the result "
-                    + result.get() + ", and now " + newResult);
+            throw CallbackFailure.of("a command can have only one result. " + name + " had the result " + result.get()
+                    + ", and now " + newResult);
         }
         result = Optional.of(newResult);
         completedMicros = nowMicros;

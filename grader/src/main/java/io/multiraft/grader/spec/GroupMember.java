@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The Raft of one member of a {@link ScriptedRaftGroup}, on top of which the service under test runs. It acts only when the
- * test tells it to, but then behaves like every correct Raft. It calls the role listener after each change of role or
- * term, and before it replaces any entries. It applies only committed entries, in order.
+ * The Raft of one member of a {@link ScriptedRaftGroup}, on top of which the service under test runs. It acts only when
+ * the test tells it to, but then behaves like every correct Raft. It calls the role listener after each change of role
+ * or term, and before it replaces any entries. It applies only committed entries, in order.
  */
 final class GroupMember implements Raft {
     private static final String SNAPSHOT_KEYSPACE = "received";
@@ -327,6 +327,11 @@ final class GroupMember implements Raft {
     }
 
     // ==== For the judge ==============================================================================================
+
+    /** The applied index according to the code under test. */
+    long appliedIndexOfStateMachine() {
+        return stateMachine.appliedIndex();
+    }
 
     /** Runs {@code call}, and attributes whatever the service proposes meanwhile to {@code request}. */
     void receive(ServiceRequest request, Runnable call) {

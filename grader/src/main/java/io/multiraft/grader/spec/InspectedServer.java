@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -66,7 +67,7 @@ final class InspectedServer implements Node {
     private CommandListMachine machine;
     private final List<Proposed> proposals = new ArrayList<>();
     private final List<RoleCall> roleCalls = new ArrayList<>();
-    private final Deque<ReadJudge.Read> reads = new ArrayDeque<>();
+    private final Deque<Runnable> reads = new ArrayDeque<>();
     private long mayBeCompactedUpTo;
     private long mustBeCompactedUpTo;
     private long bytesWritten;
@@ -103,21 +104,27 @@ final class InspectedServer implements Node {
             reply.send(ByteString.EMPTY);
         });
         services.handleTask(READ, (ignored, reply) -> {
-            requestReadIndex(reads.remove());
+            reads.remove().run();
             reply.send(ByteString.EMPTY);
         });
         raft.start(new MeteredContext(context), services);
     }
 
-    /** Adds a read for the task {@link #READ}. */
-    void addRead(ReadJudge.Read read) {
-        reads.add(read);
+    /**
+     * Adds a read for the task {@link #READ}.
+     *
+     * @param followUp creates a second read, which is started from within the callback if the first read succeeds
+     */
+    void addRead(ReadJudge.Read read, Optional<Supplier<ReadJudge.Read>> followUp) {
+        reads.add(() -> requestReadIndex(read, followUp));
     }
 
-    private void requestReadIndex(ReadJudge.Read read) {
+    private void requestReadIndex(ReadJudge.Read read, Optional<Supplier<ReadJudge.Read>> followUp) {
         raft.readIndex(result -> {
             read.complete(result, raft.status());
-            read.startFollowUp().ifPresent(this::requestReadIndex);
+            if (read.hasSucceeded()) {
+                followUp.ifPresent(second -> requestReadIndex(second.get(), Optional.empty()));
+            }
         });
     }
 

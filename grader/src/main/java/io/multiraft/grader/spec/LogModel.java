@@ -29,7 +29,7 @@ record LogModel(List<LogEntry> entries) {
     }
 
     /** Index of the first entry that has the same term as the entry at {@code index}. */
-    long firstIndexOfTermAt(long index) {
+    long firstIndexWithSameTerm(long index) {
         long first = index;
         while (first > 1 && term(first - 1) == term(index)) {
             first--;

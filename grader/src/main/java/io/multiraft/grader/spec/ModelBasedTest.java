@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One execution of a model-based test, with a list of steps. The list remains valid if any steps are removed. So when a
@@ -33,25 +34,27 @@ public abstract class ModelBasedTest<S> {
         transcript.add(sentence);
     }
 
+    /** Adds a sentence to the transcript, and returns a function that replaces it when more details are known. */
+    protected final Consumer<String> recordPreliminary(String sentence) {
+        int position = transcript.size();
+        record(sentence);
+        return exact -> transcript.set(position, transcript.get(position).replace(sentence, exact));
+    }
+
     /**
      * Runs {@code wait} and records that {@code millis} ms pass. If a violation ends the wait early, the transcript
      * only says that time passes.
      */
     protected final void recordWait(long millis, Runnable wait) {
-        int position = transcript.size();
-        record("Time passes.");
+        Consumer<String> sentence = recordPreliminary("Time passes.");
         wait.run();
-        transcript.set(position, transcript.get(position).replace("Time passes.", millis + " ms pass."));
+        sentence.accept(millis + " ms pass.");
     }
 
     /** Adds a sentence about the result of the step that was recorded last. */
     protected final void recordResult(String sentence) {
-        replaceLast(transcript.get(transcript.size() - 1) + " " + sentence);
-    }
-
-    /** Replaces the sentence that was recorded last. */
-    protected final void replaceLast(String sentence) {
-        transcript.set(transcript.size() - 1, sentence);
+        int last = transcript.size() - 1;
+        transcript.set(last, transcript.get(last) + " " + sentence);
     }
 
     /**

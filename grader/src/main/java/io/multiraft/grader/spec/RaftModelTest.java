@@ -34,11 +34,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -102,6 +106,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** A reply of a peer that has not arrived yet. */
     private record LateReply(ScriptedRaftPeer peer, Message request, MessageLite reply) {}
 
+    /**
+     * A reply that a peer has sent. If the test fails, the transcript must say which replies the server has handled.
+     *
+     * @param onNeverHandled corrects the transcript if the test fails before the reply arrives
+     * @param omittedSentence describes the reply if the transcript does not mention it
+     */
+    private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<String>> omittedSentence) {}
+
     private final RaftTestProfile profile;
     private final RaftFactory factory;
     private final Simulation simulation;
@@ -117,6 +129,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private final List<ScriptedRaftPeer> peers = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
     private final List<LateReply> lateReplies = new ArrayList<>();
+    private final Map<Message, ReplyInFlight> repliesInFlight = new HashMap<>();
+    private Optional<Supplier<String>> lastOmittedReply = Optional.empty();
+    private int positionOfOmittedReply;
     private InspectedServer server;
     private int commandCount;
 
@@ -176,12 +191,27 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             server = new InspectedServer(factory, config, proposesInCallbacks, report);
             return server;
         });
-        steps.forEach(this::execute);
-        examine();
+        try {
+            steps.forEach(this::execute);
+            examine();
+        } catch (Violation e) {
+            repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
+            lastOmittedReply.ifPresent(reply -> transcript().add(positionOfOmittedReply, reply.get()));
+            throw e;
+        }
     }
 
-    /** Hands each request of the server to the peer that will reply to it. */
+    /** Hands each request of the server to the peer that will reply to it, and notes which replies have arrived. */
     private final class RequestCollector implements Observer {
+        @Override
+        public void onDeliver(Message message) {
+            if (message.to().equals(SERVER)) {
+                ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
+                lastOmittedReply = reply == null ? Optional.empty() : reply.omittedSentence();
+                positionOfOmittedReply = transcript().size();
+            }
+        }
+
         @Override
         public void onSend(Message message) {
             if (!message.isReply()) {
@@ -600,8 +630,18 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void sendReply(
             ScriptedRaftPeer peer, Message request, MessageLite reply, boolean isLate, boolean isRecorded) {
         if (isRecorded) {
-            record(peer.name() + " handles " + describe(request) + ", and replies " + describe(reply) + "."
-                    + (isLate ? " The reply does not arrive now." : ""));
+            String sentence = peer.name() + " handles " + describe(request) + ", and replies " + describe(reply) + ".";
+            Consumer<String> correction = recordPreliminary(sentence);
+            Runnable markAsUndelivered = () -> correction.accept(sentence + " The reply does not arrive now.");
+            if (isLate) {
+                markAsUndelivered.run();
+            } else {
+                repliesInFlight.put(request, new ReplyInFlight(markAsUndelivered, Optional.empty()));
+            }
+        } else if (!isLate) {
+            Supplier<String> sentence = () -> "The peers reply to n1's requests. In the last reply that n1 receives, "
+                    + peer.name() + " answers " + describe(request) + ": " + describe(reply) + ".";
+            repliesInFlight.put(request, new ReplyInFlight(() -> {}, Optional.of(sentence)));
         }
         if (isLate) {
             lateReplies.add(new LateReply(peer, request, reply));
@@ -705,7 +745,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void read(boolean hasFollowUp) {
         record("A read arrives, and the service requests a read index."
                 + (hasFollowUp ? " In the callback, it will request another one." : ""));
-        server.addRead(hasFollowUp ? readJudge.recordArrivalWithFollowUp() : readJudge.recordArrival());
+        server.addRead(
+                readJudge.recordArrival(), hasFollowUp ? Optional.of(readJudge::recordArrival) : Optional.empty());
         simulation.submit(SERVER, InspectedServer.READ, ByteString.EMPTY, result -> {});
         run(MILLI);
     }
@@ -733,8 +774,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void examine() {
         record("Now the test checks whether n1 still works.");
         if (peers.isEmpty()) {
-            runUntil(RECOVERY_TIMEOUT, () -> isLeader() && readJudge.isDone());
-            Violation.unless(readJudge.isDone(), Property.LIVENESS, readJudge::unansweredReadMessage);
+            runUntil(RECOVERY_TIMEOUT, () -> isLeader() && readJudge.hasNoPendingReads());
+            Violation.unless(readJudge.hasNoPendingReads(), Property.LIVENESS, readJudge::describeUnansweredRead);
             return;
         }
         if (profile.hasRestarts() && examinesVote) {
@@ -784,11 +825,11 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     private void bringFollowersUpToDate() {
         long end = simulation.nowMicros() + RECOVERY_TIMEOUT;
-        while (isLeader() && !(followersAreUpToDate() && readJudge.isDone())) {
+        while (isLeader() && !(followersAreUpToDate() && readJudge.hasNoPendingReads())) {
             if (simulation.nowMicros() > end) {
                 throw new Violation(
                         Property.LIVENESS,
-                        followersAreUpToDate() ? readJudge.unansweredReadMessage() : describeStall());
+                        followersAreUpToDate() ? readJudge.describeUnansweredRead() : describeStall());
             }
             replyToPendingRequests(peers, Set.of());
             run(2 * MILLI);
@@ -833,12 +874,12 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void examineConstantReads() {
         record("Reads arrive all the time, one every " + READ_INTERVAL + " microseconds.");
         ReadJudge.Read first = readJudge.recordArrival();
-        server.addRead(first);
+        server.addRead(first, Optional.empty());
         for (int i = 0; i < CONSTANT_READS && isLeader(); i++) {
             simulation.submit(SERVER, InspectedServer.READ, ByteString.EMPTY, result -> {});
             replyToPendingRequests(peers, Set.of());
             run(READ_INTERVAL);
-            server.addRead(readJudge.recordArrival());
+            server.addRead(readJudge.recordArrival(), Optional.empty());
         }
         simulation.submit(SERVER, InspectedServer.READ, ByteString.EMPTY, result -> {});
         run(MILLI);

@@ -84,7 +84,7 @@ final class RaftSpecification {
     static Hint hint(LogModel log, long prevLogIndex) {
         return prevLogIndex > log.lastIndex()
                 ? new Hint(0, log.lastIndex() + 1)
-                : new Hint(log.term(prevLogIndex), log.firstIndexOfTermAt(prevLogIndex));
+                : new Hint(log.term(prevLogIndex), log.firstIndexWithSameTerm(prevLogIndex));
     }
 
     /** AppendEntries 3 to 5, for a request that matches the log. */

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -20,8 +21,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Checks that the results of {@code readIndex} on the server under test, {@code n1}, follow rules 1 to 4 of step 2D. It
@@ -31,23 +32,29 @@ final class ReadJudge implements Observer {
 
     private static final long MICROS_PER_MILLI = 1_000;
 
-    /** A server that is not the leader must reject a read within this time. */
+    /**
+     * How long a server that is not the leader may take to reject a read.
+     */
     private static final long MAX_REJECTION_DELAY_MICROS = 20 * MICROS_PER_MILLI;
 
     /** A read, with its result if there is one. */
     static final class Read {
         private final int number;
-        private final long arrivedMicros;
         private final ServerState stateAtArrival;
         private final long requestsSentBeforeArrival;
         private final Set<String> confirmedBy = new HashSet<>();
+
+        /**
+         * The time at which the judge first saw that n1 must reject this read; empty if n1 has been the leader ever
+         * since the read arrived.
+         */
+        private OptionalLong mustRejectSinceMicros = OptionalLong.empty();
+
         private ReadIndex result;
         private RaftStatus statusAtResult;
-        private Optional<Supplier<Read>> followUp = Optional.empty();
 
-        private Read(int number, long arrivedMicros, ServerState stateAtArrival, long requestsSentBeforeArrival) {
+        private Read(int number, ServerState stateAtArrival, long requestsSentBeforeArrival) {
             this.number = number;
-            this.arrivedMicros = arrivedMicros;
             this.stateAtArrival = stateAtArrival;
             this.requestsSentBeforeArrival = requestsSentBeforeArrival;
         }
@@ -55,28 +62,30 @@ final class ReadJudge implements Observer {
         /** Records the result of {@code readIndex}, and the server's status at this time. */
         void complete(ReadIndex newResult, RaftStatus status) {
             if (result != null) {
-                throw new IllegalStateException("readIndex has returned two results for read " + number + ": "
+                throw CallbackFailure.of("readIndex has called its callback twice for read " + number + ": "
                         + ResultText.of(result) + " and " + ResultText.of(newResult));
             }
             result = newResult;
             statusAtResult = status;
         }
 
-        /** The read that arrives in the callback of this one, if there is one. Call this once, in that callback. */
-        Optional<Read> startFollowUp() {
-            return followUp.filter(unused -> result instanceof ReadIndex.Ready).map(Supplier::get);
+        /** Whether {@code readIndex} has passed a read index to its callback. */
+        boolean hasSucceeded() {
+            return result instanceof ReadIndex.Ready;
         }
     }
 
     private final Simulation simulation;
     private final RaftJudge raftJudge;
     private final int majority;
+
+    /** Reads that have no result yet, or whose result has not been checked yet. */
     private final List<Read> pending = new ArrayList<>();
 
-    /** The term of each request that the server has sent as a leader. */
+    /** The term of each AppendEntries and InstallSnapshot request that n1 has sent. */
     private final Map<Message, Long> termByRequest = new HashMap<>();
 
-    /** The position of each request in the order of sending, starting at 0. */
+    /** For each of these requests, its position in the order of sending, starting at 0. */
     private final Map<Message, Long> sendOrder = new HashMap<>();
 
     private SimNode node;
@@ -90,25 +99,17 @@ final class ReadJudge implements Observer {
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        Read read = new Read(++readCount, simulation.nowMicros(), raftJudge.state(), sendOrder.size());
+        Read read = new Read(++readCount, raftJudge.state(), sendOrder.size());
         pending.add(read);
         return read;
     }
 
-    /** Records that a read has arrived. If it gets a read index, the next read arrives in its callback. */
-    Read recordArrivalWithFollowUp() {
-        Read read = recordArrival();
-        read.followUp = Optional.of(this::recordArrival);
-        return read;
-    }
-
-    /** Whether the server must still return a result for {@code read}. */
+    /** Whether {@code read} has no result yet, or its result has not been checked yet. */
     boolean isPending(Read read) {
         return pending.contains(read);
     }
 
-    /** Whether no read is pending. */
-    boolean isDone() {
+    boolean hasNoPendingReads() {
         return pending.isEmpty();
     }
 
@@ -159,16 +160,20 @@ final class ReadJudge implements Observer {
         judgePendingReads();
     }
 
-    /** Checks each new result, and fails if n1 is not the leader and does not return NotLeader in time. */
+    /** Checks each new result, and reports a violation if n1 takes too long to reject a read. */
     void judgePendingReads() {
         for (Read read : pending) {
             boolean hasBeenLeaderSinceArrival = raftJudge.state().role() == Role.LEADER
                     && raftJudge.state().term() == read.stateAtArrival.term()
                     && read.stateAtArrival.role() == Role.LEADER;
+            if (!hasBeenLeaderSinceArrival && read.mustRejectSinceMicros.isEmpty()) {
+                read.mustRejectSinceMicros = OptionalLong.of(simulation.nowMicros());
+            }
             Violation.unless(
                     read.result != null
                             || hasBeenLeaderSinceArrival
-                            || simulation.nowMicros() - read.arrivedMicros <= MAX_REJECTION_DELAY_MICROS,
+                            || simulation.nowMicros() - read.mustRejectSinceMicros.getAsLong()
+                                    <= MAX_REJECTION_DELAY_MICROS,
                     Property.LIVENESS,
                     () -> "n1 must return NotLeader for read " + read.number + ", because " + whyNotLeader(read));
             if (read.result instanceof ReadIndex.Ready ready) {
@@ -204,23 +209,26 @@ final class ReadJudge implements Observer {
                                 ? "no other server"
                                 : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
                         + " replied to requests that n1 sent after the read had arrived. To confirm its leadership,"
-                        + " n1 needs such replies from " + Quantity.of(majority - 1, "server"));
+                        + " n1 needs such replies from " + Quantity.of(majority - 1, "other server"));
         LogModel log = raftJudge.state().log();
         long committed = raftJudge.state().commitIndex();
         Violation.unless(
                 log.term(committed) == atArrival.term(),
                 Property.LINEARIZABILITY,
                 () -> messagePrefix + "it has not committed an entry of its term " + atArrival.term() + " yet");
+        // the entries of earlier terms are a prefix of the log, so their count is the index of the last of them
         long lastIndexOfEarlierTerms = log.entries().stream()
                 .filter(entry -> entry.getTerm() < atArrival.term())
                 .count();
-        long lowest = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
+        long lowestAllowedIndex = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
         Violation.unless(
-                index >= lowest && index <= log.lastIndex(),
+                index >= lowestAllowedIndex && index <= log.lastIndex(),
                 Property.LINEARIZABILITY,
-                () -> messagePrefix + "the read index must be at least " + lowest + " and at most " + log.lastIndex()
-                        + ", the last index of the log. The entries up to " + lowest
-                        + " may already have been committed before the read arrived");
+                () -> messagePrefix
+                        + (index < lowestAllowedIndex
+                                ? "the entries up to " + lowestAllowedIndex
+                                        + " may already have been committed before the read arrived"
+                                : "its log ends at index " + log.lastIndex()));
     }
 
     private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
@@ -229,19 +237,22 @@ final class ReadJudge implements Observer {
                 Property.LIVENESS,
                 () -> "n1 returns NotLeader for read " + read.number + ", but it is the leader of term "
                         + read.stateAtArrival.term());
-        Optional<String> hint = result.leaderHint().map(Object::toString);
+        Optional<String> namedLeader = result.leaderHint().map(Object::toString);
         Violation.unless(
-                !hint.equals(Optional.of("n1")),
+                !namedLeader.equals(Optional.of("n1")),
                 Property.LIVENESS,
                 () -> "n1 returns NotLeader for read " + read.number + ", but names itself as the leader");
         Violation.unless(
                 read.stateAtArrival.role() == Role.LEADER
                         || read.stateAtArrival.leader().isEmpty()
-                        || hint.equals(read.stateAtArrival.leader()),
+                        || namedLeader.equals(read.stateAtArrival.leader()),
                 Property.LIVENESS,
                 () -> "n1 knows that " + read.stateAtArrival.leader().orElseThrow()
                         + " is the leader, but returns NotLeader "
-                        + hint.map(name -> "with the hint " + name).orElse("without a hint") + " for read "
+                        + namedLeader
+                                .map(name -> "with " + name + " as the leader")
+                                .orElse("without the leader's address")
+                        + " for read "
                         + read.number);
     }
 
@@ -249,7 +260,7 @@ final class ReadJudge implements Observer {
      * The failure message for the oldest pending read. Call this only if n1 is the leader and all peers have been
      * answering its requests.
      */
-    String unansweredReadMessage() {
+    String describeUnansweredRead() {
         return "n1 must return a read index for read " + pending.get(0).number
                 + ", because it is the leader and "
                 + (majority == 1 ? "the only server" : "all other servers reply to all requests");

@@ -170,7 +170,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     }
 
     @Override
-    public void propose(ByteString command, Consumer<Outcome> onOutcome) {
+    public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
         propose(command, Optional.empty(), onOutcome);
     }
 

@@ -182,17 +182,16 @@ final class ServiceJudge {
         Optional<String> hint = outcome.leaderHint().map(Object::toString);
         Optional<String> known = request.leaderHint().map(Object::toString);
         Violation.unless(
-                !hint.equals(Optional.of(member)),
+                !hint.equals(Optional.of(member)) || request.wasCompletedByLeader(),
                 Property.RPC_BUDGET,
                 () -> member + " completes " + request.text()
-                        + " with NotLeader and names itself as the leader, so the client would send the command to it"
-                        + " again");
+                        + " with NotLeader and names itself as the leader, although it is not the leader");
         Violation.unless(
                 request.wasSentToLeader() || known.isEmpty() || hint.equals(known),
                 Property.RPC_BUDGET,
                 () -> member + " knows that " + known.orElseThrow() + " is the leader, but completes " + request.text()
                         + " with NotLeader and "
-                        + hint.map(name -> "names " + name).orElse("no hint"));
+                        + hint.map(name -> "names " + name).orElse("names no leader"));
     }
 
     private void judgeResult(ServiceRequest request, Outcome outcome) {
@@ -271,8 +270,8 @@ final class ServiceJudge {
             return "NotLeader"
                     + notLeader
                             .leaderHint()
-                            .map(hint -> " with the hint " + hint)
-                            .orElse(" without a hint");
+                            .map(hint -> " with " + hint + " as the leader")
+                            .orElse(" without the leader's address");
         }
         if (outcome instanceof Outcome.TooLarge tooLarge) {
             return "TooLarge with the limit " + tooLarge.limitBytes();

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -389,10 +390,10 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     private void commit(int entriesToCommit, int entriesToApply) {
         latestLeader().ifPresent(leader -> {
             long before = group.committedIndex();
-            record("");
+            Consumer<String> sentence = recordPreliminary(leader.address() + " commits and applies entries.");
             act(leader, () -> {
                 leader.commit(entriesToCommit, entriesToApply);
-                replaceLast(leader.address() + " has committed " + range(before, group.committedIndex())
+                sentence.accept(leader.address() + " has committed " + range(before, group.committedIndex())
                         + " and has applied all entries up to index " + leader.appliedIndex() + ".");
             });
             inspect(leader, "is the leader", defaultProperty());
@@ -414,10 +415,10 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         if (group.leader().isEmpty()) {
             electOtherMember();
         }
-        record("");
+        Consumer<String> sentence = recordPreliminary(member.address() + " applies the committed entries.");
         act(member, () -> {
             member.receiveEntries(entries);
-            replaceLast((member.isLeader() ? "The leader " : "") + member.address()
+            sentence.accept((member.isLeader() ? "The leader " : "") + member.address()
                     + " has applied all entries up to index " + member.appliedIndex() + ".");
         });
         inspect(member, "has the same log as the leader", defaultProperty());
@@ -501,7 +502,19 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         }
         record(member.address() + " installs a snapshot of " + source.address() + ", which contains all entries up to"
                 + " index " + snapshot.lastIncludedIndex() + ".");
-        act(member, () -> member.install(snapshot));
+        long[] reportedIndex = {0};
+        act(member, () -> {
+            member.install(snapshot);
+            reportedIndex[0] = member.appliedIndexOfStateMachine();
+        });
+        Violation.unless(
+                reportedIndex[0] == snapshot.lastIncludedIndex(),
+                Property.DETERMINISM,
+                Property.EXACTLY_ONCE,
+                () -> member.address() + " has installed a snapshot of " + source.address() + " up to index "
+                        + snapshot.lastIncludedIndex() + ", but its appliedIndex returns " + reportedIndex[0]
+                        + ". Either " + source.address() + " has not saved this index in its state, or "
+                        + member.address() + " has not loaded it");
         inspect(member, "has installed a snapshot", Property.DETERMINISM);
     }
 

@@ -85,7 +85,7 @@ final class ServiceNode implements Node {
         member.receive(request, () -> {
             switch (request.method()) {
                 case SUBMIT -> service.submit(clientRequest, onOutcome);
-                case PROPOSE -> service.propose(encoded, onOutcome);
+                case PROPOSE -> service.proposeInternal(encoded, onOutcome);
                 case READ -> service.read(clientRequest, onOutcome);
             }
         });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.node.Address;
 import io.multiraft.service.Outcome;
@@ -38,6 +39,7 @@ final class ServiceRequest {
     private Optional<Outcome> outcome = Optional.empty();
     private long completedMicros;
     private long appliedAtCompletion;
+    private boolean wasCompletedByLeader;
     private boolean isJudged;
 
     ServiceRequest(Method method, LoggedCommand command, String text, int followUps) {
@@ -80,12 +82,13 @@ final class ServiceRequest {
      */
     void complete(Outcome newOutcome, long nowMicros) {
         if (outcome.isPresent()) {
-            throw new IllegalStateException("a request can have only one outcome. The request \"" + text
+            throw CallbackFailure.of("a request can have only one outcome. The request \"" + text
                     + "\" had the outcome " + outcome.get() + ", and now " + newOutcome);
         }
         outcome = Optional.of(newOutcome);
         completedMicros = nowMicros;
         appliedAtCompletion = member.appliedIndex();
+        wasCompletedByLeader = member.isLeader();
     }
 
     Method method() {
@@ -160,6 +163,11 @@ final class ServiceRequest {
     /** How many entries the member had applied when the request completed. */
     long appliedAtCompletion() {
         return appliedAtCompletion;
+    }
+
+    /** Whether the member was the leader when the request completed, possibly of a later term than at its arrival. */
+    boolean wasCompletedByLeader() {
+        return wasCompletedByLeader;
     }
 
     boolean isJudged() {

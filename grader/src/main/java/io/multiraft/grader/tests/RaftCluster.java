@@ -182,19 +182,8 @@ public final class RaftCluster extends ServerGroup {
 
     // ---- budgets --------------------------------------------------------------------------------------------------
 
-    /**
-     * Bytes that Raft stores on a server: everything except the records of the state machine. A server may keep the
-     * snapshot chunks that it has received, so outside of the keyspaces {@code raft} and {@code data}, up to the size
-     * of one snapshot is not counted.
-     */
-    public long raftBytesInAllKeyspaces(int node) {
-        Image image = simulation.node(address(node)).currentImage();
-        long state = RaftHarness.stateBytes(image);
-        long inData = Math.max(0, image.sizeBytes("data") - state);
-        long elsewhere = image.toMap().keySet().stream()
-                .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
-                .mapToLong(image::sizeBytes)
-                .sum();
-        return raftStateBytes(node) + inData + Math.max(0, elsewhere - state);
+    @Override
+    long stateMachineBytes(Image image) {
+        return RaftHarness.stateBytes(image);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
@@ -11,6 +10,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -54,6 +55,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private long entriesPerCompaction;
     private long electionTerm; // the next vote request that a test awaits has at least this term
     private long openSnapshots;
+    private Optional<Message> lastVoteRequest = Optional.empty();
 
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
     RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
@@ -67,6 +69,15 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             @Override
             public void onBoot(SimNode node) {
                 openSnapshots = 0;
+            }
+
+            @Override
+            public void onSend(Message message) {
+                if (!message.isReply()
+                        && message.from().equals(members.get(0))
+                        && message.methodName().equals("RequestVote")) {
+                    lastVoteRequest = Optional.of(message);
+                }
             }
 
             @Override
@@ -321,7 +332,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                             + (others.isEmpty()
                                     ? simulation.describeActivity(members)
                                     : "The last " + rpc.getBareMethodName() + " that it sent instead was: "
-                                            + FieldText.of((Message) others.getLast())));
+                                            + FieldText.of((com.google.protobuf.Message) others.getLast())));
         }
         return received.get(0);
     }
@@ -428,7 +439,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Like {@link #expect(boolean, String, String)}, for violations of another property than {@code PROTOCOL}. */
     public void expect(boolean holds, Property property, String rule, String facts) {
         if (!holds) {
-            throw new Violation(property, facts + ". " + rule);
+            throw new Violation(property, facts + ". " + describeUnexpectedElection() + rule);
         }
+    }
+
+    /** A server that starts an election too early rejects requests that the test expects it to accept. */
+    private String describeUnexpectedElection() {
+        return lastVoteRequest
+                .filter(request -> request.parse(RequestVoteRequest.parser()).getTerm() > electionTerm)
+                .map(request -> String.format(
+                        Locale.ROOT,
+                        "Before that, at %.3f s, n1 started an election for term %d. If this was too early, check the election timer first. ",
+                        request.sentMicros() / 1e6,
+                        request.parse(RequestVoteRequest.parser()).getTerm()))
+                .orElse("");
     }
 }

@@ -9,6 +9,7 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.Address;
+import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -410,9 +411,28 @@ public class ServerGroup extends SystemUnderTest {
                 .sum();
     }
 
-    /** Size of the {@code raft} keyspace in the server's storage, in bytes. */
-    public long raftStateBytes(int node) {
-        return simulation.node(address(node)).currentImage().sizeBytes("raft");
+    /**
+     * Bytes that Raft stores on a server: everything except the records of the state machine. A server may keep the
+     * snapshot chunks that it has received, so outside of the keyspaces {@code raft} and {@code data}, up to the size
+     * of one snapshot is not counted.
+     */
+    public final long raftStateBytes(int node) {
+        Image image = simulation.node(address(node)).currentImage();
+        long snapshotBytes = members.stream()
+                .mapToLong(member -> stateMachineBytes(simulation.node(member).currentImage()))
+                .max()
+                .orElseThrow();
+        long inData = Math.max(0, image.sizeBytes("data") - stateMachineBytes(image));
+        long elsewhere = image.toMap().keySet().stream()
+                .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
+                .mapToLong(image::sizeBytes)
+                .sum();
+        return image.sizeBytes("raft") + inData + Math.max(0, elsewhere - snapshotBytes);
+    }
+
+    /** The size of the records of the state machine in a server's storage. */
+    long stateMachineBytes(Image image) {
+        return image.sizeBytes("data");
     }
 
     @Override

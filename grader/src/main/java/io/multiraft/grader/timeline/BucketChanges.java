@@ -22,7 +22,7 @@ final class BucketChanges {
     /** Kind of the marks that describe the changes. */
     static final String MARK = "bucket";
 
-    private record GroupStatus(long appliedIndex, Map<Integer, BucketState> buckets) {}
+    private record GroupStatus(int lane, long appliedIndex, Map<Integer, BucketState> buckets) {}
 
     private final Map<Long, GroupStatus> groups = new HashMap<>();
     private final List<BucketChange> changes = new ArrayList<>();
@@ -31,14 +31,15 @@ final class BucketChanges {
         return changes;
     }
 
-    void observe(int eventIndex, Event event, long appliedIndex, StatusReply status) {
-        GroupStatus before = groups.getOrDefault(status.getGid(), new GroupStatus(0, Map.of()));
-        if (appliedIndex < before.appliedIndex()) {
+    void observe(int eventIndex, Event event, int lane, long appliedIndex, StatusReply status) {
+        GroupStatus before = groups.getOrDefault(status.getGid(), new GroupStatus(lane, 0, Map.of()));
+        // with a bug, two servers can differ at the same index; that is not a change of the group
+        if (appliedIndex < before.appliedIndex() || (appliedIndex == before.appliedIndex() && lane != before.lane())) {
             return;
         }
         Map<Integer, BucketState> buckets = new TreeMap<>();
         status.getBucketsList().forEach(bucket -> buckets.put(bucket.getBucket(), bucket));
-        groups.put(status.getGid(), new GroupStatus(appliedIndex, buckets));
+        groups.put(status.getGid(), new GroupStatus(lane, appliedIndex, buckets));
         Map<String, List<Integer>> changedBucketsByFormat = new TreeMap<>();
         TreeSet<Integer> all = new TreeSet<>(before.buckets().keySet());
         all.addAll(buckets.keySet());

@@ -29,7 +29,7 @@ final class FaultRecorder {
     }
 
     /** Records a line of the trace if it is about a fault. Returns whether it was recorded. */
-    boolean record(Integer lane, TraceRecord line) {
+    boolean recordIfFault(Integer lane, TraceRecord line) {
         String detail = line.detail();
         switch (line.kind()) {
             case "crashes" -> begin(lane, "crash", "crashes");
@@ -101,7 +101,7 @@ final class FaultRecorder {
     }
 
     /** A node has started, so it is not down any more. */
-    void started(int lane) {
+    void onNodeStarted(int lane) {
         endAll(fault -> Objects.equals(fault.lane, lane) && fault.kind.equals("crash"));
     }
 
@@ -117,7 +117,7 @@ final class FaultRecorder {
     }
 
     /** All faults; those that are still in effect have no end. */
-    List<Band> bands() {
+    List<Band> timeSpans() {
         List<Band> all = new ArrayList<>(bands);
         activeFaults.forEach((fault, from) -> all.add(new Band(fault.lane, fault.kind, fault.text, from, null)));
         all.sort(Comparator.comparingInt(Band::from));

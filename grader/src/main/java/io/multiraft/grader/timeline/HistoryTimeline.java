@@ -51,7 +51,7 @@ public final class HistoryTimeline {
                     eventPositions.get(each.callIndex()),
                     eventPositions.get(each.returnIndex())));
         }
-        List<Integer> keyEvents = Timeline.Operation.markImpossibleResult(operations, events);
+        List<Integer> keyEvents = Timeline.Operation.findAndMarkNonLinearizableOperation(operations, events);
         boolean hasLineNumbers = history.timeFormat() == TimeFormat.LINE_NUMBERS;
         return new Timeline(
                 clientLanes, events, List.of(), List.of(), operations, List.of(), keyEvents, 0, hasLineNumbers);

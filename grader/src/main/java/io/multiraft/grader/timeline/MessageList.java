@@ -34,23 +34,24 @@ final class MessageList {
         messages.add(sent);
     }
 
-    void recordArrival(Message message, long micros) {
+    void recordPlannedArrival(Message message, long micros) {
         arrivals.merge(message, micros, Math::max);
     }
 
     /** The number of {@code message}; null if it was sent before the recording began. */
-    Integer numberOf(Message message) {
+    Integer indexOf(Message message) {
         return numbers.get(message);
     }
 
     /** Annotates each message that was never handled with the reason. */
-    void explainLosses(boolean isFailed) {
+    void explainLosses(boolean runHasFailed) {
         // an oracle that rejects a message ends the run before the network gets it
         SentMessage last = messages.isEmpty() ? null : messages.get(messages.size() - 1);
-        SentMessage violatingMessage = isFailed && last != null && last.sent == simulation.nowMicros() ? last : null;
+        SentMessage violatingMessage =
+                runHasFailed && last != null && last.sent == simulation.nowMicros() ? last : null;
         numbers.forEach((message, number) -> {
             SentMessage sent = messages.get(number);
-            if (!sent.handled.isEmpty()) {
+            if (!sent.handlingEvents.isEmpty()) {
                 sent.lost = null;
             } else if (sent.lost == null && sent != violatingMessage) {
                 sent.lost = reasonOfLoss(message);

@@ -25,11 +25,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Records one simulation of a run. */
+/**
+ * Records the events of one {@link Simulation} and builds a {@link Timeline} from them. Each node has a <i>lane</i>:
+ * the strip of the diagram that shows its events.
+ */
 final class SimulationRecorder implements RunRecorder {
 
-    /** Trace lines of these kinds are ignored, because the callbacks get the same information in more detail. */
-    private static final Set<String> REDUNDANT_KINDS = Set.of(
+    /**
+     * Trace lines of these kinds are ignored, either because the diagram does not need them, or because
+     * {@link #beforeHandler}, {@link #afterHandler} and {@link #onSend} get the same information in more detail.
+     */
+    private static final Set<String> IGNORED_KINDS = Set.of(
             "handles",
             "sends",
             "receives",
@@ -45,6 +51,7 @@ final class SimulationRecorder implements RunRecorder {
             "compacted",
             "trigger",
             "boots",
+            // the names of the two kinds of ClientEvent
             "Called",
             "Returned");
 
@@ -52,23 +59,31 @@ final class SimulationRecorder implements RunRecorder {
 
     private final Simulation simulation;
     private final ProtocolText protocol = new ProtocolText();
-    private final Map<Address, Integer> lanes = new LinkedHashMap<>();
+
+    /** For each node, the index of its lane. */
+    private final Map<Address, Integer> laneNumbers = new LinkedHashMap<>();
+
     private final EventList events;
     private final MessageList messages;
+
+    /** Messages that a handler has produced, but that the node has not sent yet. */
     private final UnsentMessages unsentMessages;
+
     private final FaultRecorder faults;
     private final ClientOperations operations = new ClientOperations();
-    private final BucketChanges buckets = new BucketChanges();
-    private final Map<Integer, ServerState> servers = new HashMap<>();
+    private final BucketChanges bucketChanges = new BucketChanges();
 
-    /** For each timer, the event that last set it. */
-    private final Map<TimerKey, Integer> timers = new HashMap<>();
+    /** The state of each node that has started at least once, by lane. */
+    private final Map<Integer, NodeState> nodeStates = new HashMap<>();
 
-    /** For each node that is down, the event in which it crashed. */
-    private final Map<Integer, Integer> crashes = new HashMap<>();
+    /** For each timer, the index of the event that last set it. */
+    private final Map<TimerKey, Integer> eventThatSetTimer = new HashMap<>();
 
-    /** What the current node is handling. */
-    private NodeEvent handledEvent;
+    /** The index of the event in which a node crashed, by lane. Contains only nodes that are down. */
+    private final Map<Integer, Integer> crashEventByLane = new HashMap<>();
+
+    /** Set by {@link #beforeHandler} and read by {@link #afterHandler}. */
+    private NodeEvent nodeEventInProgress;
 
     SimulationRecorder(Simulation simulation) {
         this.simulation = simulation;
@@ -79,60 +94,61 @@ final class SimulationRecorder implements RunRecorder {
     }
 
     private int lane(Address address) {
-        return lanes.computeIfAbsent(address, key -> lanes.size());
+        return laneNumbers.computeIfAbsent(address, key -> laneNumbers.size());
     }
 
     // ---- events of nodes ------------------------------------------------------------------------------------------
 
     @Override
-    public void onHandle(SimNode node, NodeEvent nodeEvent, Message message) {
+    public void beforeHandler(SimNode node, NodeEvent nodeEvent, Message message) {
         int lane = lane(node.address());
-        handledEvent = nodeEvent;
+        nodeEventInProgress = nodeEvent;
         if (message != null) {
-            handleMessage(lane, message);
+            recordHandledMessage(lane, message);
             if (nodeEvent instanceof NodeEvent.Request request) {
-                unsentMessages.recordRequest(lane, request.requestId(), message);
+                unsentMessages.expectReplyTo(lane, request.requestId(), message);
             }
         } else if (nodeEvent instanceof NodeEvent.Start) {
-            start(lane, node);
+            recordStart(lane, node);
         } else if (nodeEvent instanceof NodeEvent.TimerFired timer) {
-            events.add(lane, "timer", timer.name()).cause = timers.get(new TimerKey(lane, timer.name()));
+            events.add(lane, "timer", timer.name()).cause = eventThatSetTimer.get(new TimerKey(lane, timer.name()));
         } else {
             events.add(lane, "task", nodeEvent.label());
         }
     }
 
-    private void start(int lane, SimNode node) {
+    private void recordStart(int lane, SimNode node) {
         boolean isRestart = node.incarnation() > 1;
         Event event = events.add(lane, "start", isRestart ? "restarts" : "starts");
-        event.cause = crashes.remove(lane);
+        event.cause = crashEventByLane.remove(lane);
         if (isRestart) {
-            event.disk = StoredText.of(node.currentImage());
-            event.mark("restart", "restarts with " + StoredText.summary(node.currentImage()));
+            event.disk = StorageDescription.of(node.currentImage());
+            event.mark("restart", "restarts with " + StorageDescription.summary(node.currentImage()));
         }
-        faults.started(lane);
-        servers.computeIfAbsent(lane, key -> new ServerState(node)).onStart();
+        faults.onNodeStarted(lane);
+        nodeStates.computeIfAbsent(lane, key -> new NodeState(node)).onStart();
     }
 
-    private void handleMessage(int lane, Message message) {
+    private void recordHandledMessage(int lane, Message message) {
         Event event = events.add(lane, "message", null);
-        event.message = messages.numberOf(message);
-        if (event.message != null) {
-            SentMessage sent = messages.all().get(event.message);
-            event.cause = sent.event;
-            sent.handled.add(events.current());
+        event.messageIndex = messages.indexOf(message);
+        if (event.messageIndex != null) {
+            SentMessage sent = messages.all().get(event.messageIndex);
+            event.cause = sent.sendingEventIndex;
+            sent.handlingEvents.add(events.current());
         }
     }
 
     @Override
-    public void onHandled(SimNode node, List<NodeEffect> effects) {
+    public void afterHandler(SimNode node, List<NodeEffect> effects) {
         int lane = lane(node.address());
         int eventIndex = events.current();
         Event event = events.get(eventIndex);
-        effects.forEach(effect -> observe(node, lane, eventIndex, effect));
-        ServerState server = servers.get(lane);
-        server.update(event, handledEvent, effects, simulation.nowMicros());
-        server.shardStatus().ifPresent(status -> buckets.observe(eventIndex, event, server.lastApplied(), status));
+        effects.forEach(effect -> recordEffect(node, lane, eventIndex, effect));
+        NodeState state = nodeStates.get(lane);
+        state.update(event, nodeEventInProgress, effects, simulation.nowMicros());
+        state.shardStatus()
+                .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
         for (NodeEffect effect : effects) {
             if (effect instanceof NodeEffect.Applied applied) {
                 event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
@@ -140,20 +156,22 @@ final class SimulationRecorder implements RunRecorder {
         }
     }
 
-    /** What the current event has changed in the buckets of a group, one line for each kind of change. */
-    List<String> bucketChanges() {
+    /**
+     * Describes how the current event has changed the status of buckets, for example "group 1 freezes buckets 2, 3".
+     */
+    List<String> describeBucketChangesOfCurrentEvent() {
         return events.get(events.current()).marks.stream()
                 .filter(mark -> mark.kind().equals(BucketChanges.MARK))
                 .map(Timeline.Mark::text)
                 .toList();
     }
 
-    private void observe(SimNode node, int lane, int eventIndex, NodeEffect effect) {
+    private void recordEffect(SimNode node, int lane, int eventIndex, NodeEffect effect) {
         Event event = events.get(eventIndex);
         if (effect instanceof NodeEffect.SetTimer timer) {
-            timers.put(new TimerKey(lane, timer.name()), eventIndex);
+            eventThatSetTimer.put(new TimerKey(lane, timer.name()), eventIndex);
         } else if (effect instanceof NodeEffect.Write write) {
-            event.writes.addAll(StoredText.of(write.durability(), write.batch()));
+            event.writes.addAll(StorageDescription.of(write.durability(), write.batch()));
         } else if (effect instanceof NodeEffect.Call call) {
             unsentMessages.add(lane, node.incarnation(), eventIndex, call);
         } else if (effect instanceof NodeEffect.Reply reply) {
@@ -166,6 +184,10 @@ final class SimulationRecorder implements RunRecorder {
 
     // ---- messages -------------------------------------------------------------------------------------------------
 
+    /**
+     * Records a sent message. If the sender is <i>scripted</i> (played by the test), no handler has sent the message,
+     * so this method also adds a "send" event.
+     */
     @Override
     public void onSend(Message message) {
         int from = lane(message.from());
@@ -175,12 +197,14 @@ final class SimulationRecorder implements RunRecorder {
             Optional<Integer> previousEvent = events.lastOf(from);
             events.add(from, "send", message.methodName() + (message.isReply() ? " reply" : "")).cause =
                     message.isReply() ? previousEvent.orElse(null) : null;
-            sent.event = events.current();
+            sent.sendingEventIndex = events.current();
         } else {
-            sent.event = unsentMessages.take(from, message).orElse(null);
+            sent.sendingEventIndex = unsentMessages.take(from, message).orElse(null);
         }
-        if (sent.event != null) {
-            events.setCurrent(sent.event);
+        if (sent.sendingEventIndex != null) {
+            // A failure is attributed to events.current(). Point it back to the event that produced this message, in
+            // case the message violates a property.
+            events.setCurrent(sent.sendingEventIndex);
         }
         sent.from = from;
         sent.to = lane(message.to());
@@ -189,20 +213,20 @@ final class SimulationRecorder implements RunRecorder {
         sent.text = protocol.message(message);
         sent.fields = content.map(FieldText::fields).orElse(Map.of());
         if (isScripted && !message.isReply()) {
-            content.ifPresent(request -> operations.observeRequest(sent.event, from, request));
+            content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
         messages.add(message, sent);
     }
 
     @Override
     public void onEnRoute(Message message, long arrivalMicros) {
-        messages.recordArrival(message, arrivalMicros);
+        messages.recordPlannedArrival(message, arrivalMicros);
     }
 
     @Override
-    public void onReceivedByScript(Message message) {
+    public void onReceivedByScriptedNode(Message message) {
         int lane = lane(message.to());
-        handleMessage(lane, message);
+        recordHandledMessage(lane, message);
         if (message.isReply()) {
             Optional<com.google.protobuf.Message> request =
                     protocol.parse(message.method(), false, message.request().payload());
@@ -217,64 +241,73 @@ final class SimulationRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
-        if (REDUNDANT_KINDS.contains(line.kind())) {
+        if (IGNORED_KINDS.contains(line.kind())) {
             return;
         }
-        Integer lane = lanes.get(new Address(line.node()));
-        Optional<Event> lastOfLane = events.lastOf(lane).map(events::get);
+        Integer lane = laneNumbers.get(new Address(line.node()));
+        Optional<Event> lastEventOfLane = events.lastOf(lane).map(events::get);
         if (line.kind().equals("prints")) {
-            lastOfLane.or(events::last).ifPresent(event -> event.prints.add(line.detail()));
-        } else if (faults.record(lane, line)) {
+            lastEventOfLane.or(events::last).ifPresent(event -> event.prints.add(line.detail()));
+        } else if (faults.recordIfFault(lane, line)) {
             if (line.kind().equals("crashes")) {
-                crashes.put(lane, events.current());
+                crashEventByLane.put(lane, events.current());
                 unsentMessages.discard(lane);
             }
         } else {
-            lastOfLane.ifPresent(event -> event.traces.add(line.kind() + " " + line.detail()));
+            lastEventOfLane.ifPresent(event -> event.traces.add(line.kind() + " " + line.detail()));
         }
     }
 
     // ---- the finished timeline ------------------------------------------------------------------------------------
 
-    Timeline finish(Optional<Throwable> thrown, int olderSimulations) {
-        List<Lane> describedLanes = new ArrayList<>();
-        lanes.forEach((address, lane) -> describedLanes.add(describe(address, lane)));
-        messages.explainLosses(thrown.isPresent());
-        List<Integer> keyEvents =
-                thrown.map(failure -> keyEvents(describedLanes, failure)).orElse(List.of());
+    /**
+     * Builds the timeline.
+     *
+     * @param thrown the failure that has ended the simulation, if any
+     * @param earlierSimulationCount how many simulations the test had started before this one
+     */
+    Timeline finish(Optional<Throwable> thrown, int earlierSimulationCount) {
+        List<Lane> lanes = new ArrayList<>();
+        laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
+        messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
+        List<Integer> eventsThatExplainFailure =
+                thrown.map(failure -> eventsExplainingFailure(lanes, failure)).orElse(List.of());
         if (thrown.isPresent()) {
-            String name = thrown.get() instanceof Violation violation
+            String endText = thrown.get() instanceof Violation violation
                     ? violation.property() + " is violated"
                     : "the run has failed";
-            events.add(null, "end", name).cause = keyEvents.isEmpty() ? null : keyEvents.get(keyEvents.size() - 1);
+            events.add(null, "end", endText).cause = eventsThatExplainFailure.isEmpty()
+                    ? null
+                    : eventsThatExplainFailure.get(eventsThatExplainFailure.size() - 1);
         }
         return new Timeline(
-                describedLanes,
+                lanes,
                 events.all(),
                 messages.all(),
-                faults.bands(),
+                faults.timeSpans(),
                 operations.operations(),
-                buckets.changes(),
-                keyEvents,
-                olderSimulations,
-                false);
+                bucketChanges.changes(),
+                eventsThatExplainFailure,
+                earlierSimulationCount,
+                /* hasLineNumbers= */ false);
     }
 
-    private Lane describe(Address address, int lane) {
+    private Lane createLane(Address address, int lane) {
         String name = address.text();
         String group = name.matches("g\\d+-\\d+") ? name.substring(0, name.indexOf('-')) : "";
-        boolean isServer = servers.containsKey(lane) && servers.get(lane).isServer();
+        boolean isServer = nodeStates.containsKey(lane) && nodeStates.get(lane).isServer();
         return new Lane(name, group, simulation.isScripted(address) ? "test" : isServer ? "server" : "client");
     }
 
-    private List<Integer> keyEvents(List<Lane> describedLanes, Throwable thrown) {
+    private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown) {
         Optional<ExplainedHistory> history =
                 thrown instanceof Violation violation ? violation.history() : Optional.empty();
         history.ifPresent(explained -> operations.explain(
-                explained.operations(), client -> lanes.get(new Address("c" + client)), events.all()));
-        List<Integer> contradiction = Timeline.Operation.markImpossibleResult(operations.operations(), events.all());
-        return contradiction.isEmpty()
-                ? new KeyEvents(describedLanes, events.all(), operations).find(thrown, events.current())
-                : contradiction;
+                explained.operations(), client -> laneNumbers.get(new Address("c" + client)), events.all()));
+        List<Integer> eventsOfNonLinearizableOperation =
+                Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
+        return eventsOfNonLinearizableOperation.isEmpty()
+                ? new ExplainingEvents(lanes, events.all(), operations).find(thrown, events.current())
+                : eventsOfNonLinearizableOperation;
     }
 }

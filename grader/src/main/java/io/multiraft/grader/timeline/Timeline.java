@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +23,8 @@ import java.util.TreeSet;
  * @param bands faults with a duration
  * @param operations what the clients did
  * @param buckets changes of the status of buckets in lab 4
- * @param keyEvents the events that explain the violation (see {@link KeyEvents})
- * @param olderSimulations number of simulations of the same run that came before this one
+ * @param keyEvents the events that explain the violation (see {@link ExplainingEvents})
+ * @param earlierSimulationCount number of simulations of the same run that came before this one
  * @param hasLineNumbers whether the times are line numbers of a recorded history, not microseconds
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -35,7 +36,7 @@ public record Timeline(
         List<Operation> operations,
         List<BucketChange> buckets,
         List<Integer> keyEvents,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int olderSimulations,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int earlierSimulationCount,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers) {
 
     /** The timeline of a run without any simulation. */
@@ -85,7 +86,8 @@ public record Timeline(
         /** What happened, for example the name of the timer that fired; null if a message was handled. */
         public String name;
         /** The message that was handled. */
-        public Integer message;
+        @JsonProperty("message")
+        public Integer messageIndex;
         /** The event that caused this one. */
         public Integer cause;
 
@@ -118,7 +120,8 @@ public record Timeline(
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     static final class SentMessage {
         /** The event that produced the message; null if it is unknown. */
-        public Integer event;
+        @JsonProperty("event")
+        public Integer sendingEventIndex;
 
         @JsonInclude
         public int from;
@@ -138,7 +141,7 @@ public record Timeline(
         /** The fields by name. */
         public Map<String, String> fields;
         /** The events in which it was handled; several if it was duplicated. */
-        public List<Integer> handled = new ArrayList<>();
+        public List<Integer> handlingEvents = new ArrayList<>();
         /** Why it was not handled; null if it was handled, or if sending it ended the run with a failure. */
         public String lost;
     }
@@ -192,7 +195,7 @@ public record Timeline(
          * and the return of this operation, and those of the last operation in the longest linearization. Returns an
          * empty list if all results are possible.
          */
-        static List<Integer> markImpossibleResult(List<Operation> operations, List<Event> events) {
+        static List<Integer> findAndMarkNonLinearizableOperation(List<Operation> operations, List<Event> events) {
             Set<Integer> keyEvents = new TreeSet<>();
             for (Operation each : operations) {
                 if (each.problem != null) {

@@ -51,19 +51,19 @@ public final class TimelineRecorder implements RunRecorder {
     }
 
     @Override
-    public void onHandle(SimNode node, NodeEvent event, Message message) {
+    public void beforeHandler(SimNode node, NodeEvent event, Message message) {
         if (isComplete()) {
-            lastSimulation.onHandle(node, event, message);
+            lastSimulation.beforeHandler(node, event, message);
         }
     }
 
     @Override
-    public void onHandled(SimNode node, List<NodeEffect> effects) {
+    public void afterHandler(SimNode node, List<NodeEffect> effects) {
         if (!isComplete()) {
             return;
         }
-        lastSimulation.onHandled(node, effects);
-        for (String change : lastSimulation.bucketChanges()) {
+        lastSimulation.afterHandler(node, effects);
+        for (String change : lastSimulation.describeBucketChangesOfCurrentEvent()) {
             trace.record(new TraceRecord(
                     lastLine.timeMicros(), lastLine.event(), node.address().text(), "buckets", change));
         }
@@ -84,9 +84,9 @@ public final class TimelineRecorder implements RunRecorder {
     }
 
     @Override
-    public void onReceivedByScript(Message message) {
+    public void onReceivedByScriptedNode(Message message) {
         if (isComplete()) {
-            lastSimulation.onReceivedByScript(message);
+            lastSimulation.onReceivedByScriptedNode(message);
         }
     }
 

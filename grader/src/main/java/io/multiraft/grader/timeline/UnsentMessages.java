@@ -36,7 +36,7 @@ final class UnsentMessages {
         this.events = events;
     }
 
-    void recordRequest(int lane, long requestId, Message request) {
+    void expectReplyTo(int lane, long requestId, Message request) {
         requests.computeIfAbsent(lane, key -> new HashMap<>()).put(requestId, request);
     }
 

@@ -61,9 +61,9 @@ export class Lanes {
       if (message.event === undefined || this.rows.isFolded(message.event)) return;
       if (!this.x.has(message.from) || !this.x.has(message.to)) return;
       const from = this.rows.rowOf[message.event];
-      const handled = (message.handled ?? []).filter((event) => !this.rows.isFolded(event));
+      const handled = (message.handlingEvents ?? []).filter((event) => !this.rows.isFolded(event));
       handled.forEach((event, copy) => this.arrows.push({ index, from, to: this.rows.rowOf[event], copy, event }));
-      if (!message.handled?.length) this.arrows.push({ index, from, to: from });
+      if (!message.handlingEvents?.length) this.arrows.push({ index, from, to: from });
     });
   }
 

@@ -70,7 +70,7 @@ function showHeading() {
   // a test without a fault schedule describes its events instead, and numbers them
   const hasEvents = heading.story?.[0]?.startsWith('1. ');
   const story = heading.story?.length ? html('ul', { class: hasEvents ? 'events' : 'faults' }, ...heading.story.map((line) => html('li', {}, line))) : undefined;
-  const earlier = run.olderSimulations ? `The run consists of ${run.olderSimulations + 1} simulations. This is the last one.` : undefined;
+  const earlier = run.earlierSimulationCount ? `The run consists of ${run.earlierSimulationCount + 1} simulations. This is the last one.` : undefined;
   const [first, ...rest] = (heading.facts ?? '').split(/(?<=\.)(?= [A-Z])/);
   byId('heading').replaceChildren(
     html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? (heading.failed ? 'Failed' : 'Passed'), html('small', {}, heading.meaning ?? '')),

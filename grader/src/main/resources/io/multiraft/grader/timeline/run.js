@@ -29,7 +29,7 @@ export class Run {
     this.operations = data.operations ?? [];
     this.bucketChanges = data.buckets ?? [];
     this.keyEvents = data.keyEvents ?? [];
-    this.olderSimulations = data.olderSimulations ?? 0;
+    this.earlierSimulationCount = data.earlierSimulationCount ?? 0;
     this.hasLineNumbers = data.hasLineNumbers ?? false;
     this.eventsOfLane = this.lanes.map(() => []);
     this.events.forEach((event, index) => {
@@ -104,7 +104,7 @@ export class Run {
   }
 
   isLate(message) {
-    return message.handled?.length > 0 && this.events[message.handled.at(-1)].time - message.sent > LATE_MICROS;
+    return message.handlingEvents?.length > 0 && this.events[message.handlingEvents.at(-1)].time - message.sent > LATE_MICROS;
   }
 
   /** The kind of a message, as the filter shows it. */

@@ -85,8 +85,8 @@ function sentMessages(run, index, select) {
   const lines = sent.map((number) => {
     const message = run.messages[number];
     const delay = message.sent - run.events[index].time;
-    const fate = message.handled?.length
-      ? message.handled.map((event, copy) =>
+    const fate = message.handlingEvents?.length
+      ? message.handlingEvents.map((event, copy) =>
           html('a', { href: `#event=${event}`, onclick: (click) => (click.preventDefault(), select(event)) }, copy ? ' and again' : ` handled at ${run.timeText(run.events[event].time)}`),
         )
       : [html('em', {}, message.lost ? ` not handled: ${message.lost}` : ' when the run ended')];

@@ -27,7 +27,7 @@ class ReferenceDetectorTest {
     void eachReferenceFileWithAtLeastTenSolutionLinesIsFoundUnderAnyName() {
         for (String lab : Skeleton.labs(HOME)) {
             for (Skeleton.ReferenceFile file : Skeleton.referenceFiles(HOME, lab)) {
-                if (file.linesOfSteps().cardinality() >= 10) {
+                if (file.studentLineNumbers().cardinality() >= 10) {
                     assertThat(find(file.source())).as(file.path()).hasSize(1);
                 }
             }

@@ -63,7 +63,7 @@ class SimulationTest {
         private void count(NodeContext context) {
             long next = stored(context) + 1;
             context.storage().write(durability, WriteBatch.put("data", KEY, Keys.ofLong(next)));
-            CallOptions options = beforeFsync ? CallOptions.DEFAULT.sentBeforeFsync() : CallOptions.DEFAULT;
+            CallOptions options = beforeFsync ? CallOptions.DEFAULT.withoutDurabilityBarrier() : CallOptions.DEFAULT;
             context.call(
                     peer,
                     RaftServiceGrpc.getRequestVoteMethod(),

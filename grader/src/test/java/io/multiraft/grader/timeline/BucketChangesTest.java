@@ -35,6 +35,7 @@ class BucketChangesTest {
         changes.observe(
                 events++,
                 event,
+                /* lane= */ 0,
                 appliedIndex,
                 StatusReply.newBuilder().setGid(gid).addBuckets(bucket).build());
         return event.marks.get(0).text();

@@ -65,15 +65,15 @@ class TimelinePageTest {
         int sent = events.size();
         addEvent(0, "timer", "heartbeat", null);
         Event handled = addEvent(1, "message", null, sent);
-        handled.message = messages.size();
+        handled.messageIndex = messages.size();
         handled.state.put("currentTerm", events.size());
         SentMessage message = new SentMessage();
-        message.event = sent;
+        message.sendingEventIndex = sent;
         message.from = 0;
         message.to = 1;
         message.method = "AppendEntries";
         message.fields = Map.of("entries", text);
-        message.handled.add(sent + 1);
+        message.handlingEvents.add(sent + 1);
         messages.add(message);
     }
 

@@ -86,7 +86,7 @@ class TimelineRecorderTest {
         assertThat(timeline.events().get(restart.cause).name).isEqualTo("crashes");
         assertThat(restart.disk).anyMatch(record -> record.startsWith("raft: currentTerm = "));
         assertThat(timeline.messages().stream()
-                        .filter(message -> message.handled.isEmpty())
+                        .filter(message -> message.handlingEvents.isEmpty())
                         .map((SentMessage message) -> message.lost))
                 .isNotEmpty()
                 .doesNotContainNull();

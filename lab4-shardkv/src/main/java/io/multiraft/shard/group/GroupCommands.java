@@ -40,9 +40,9 @@ public final class GroupCommands {
     }
 
     /** A command that records that the previous owner has deleted its frozen copy. */
-    public static ByteString completeDeletion(Handover handover) {
+    public static ByteString confirmDeletion(Handover handover) {
         return GroupCommand.newBuilder()
-                .setCompleteDeletion(recordOf(handover))
+                .setConfirmDeletion(recordOf(handover))
                 .build()
                 .toByteString();
     }

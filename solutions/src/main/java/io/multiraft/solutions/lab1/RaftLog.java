@@ -101,7 +101,7 @@ final class RaftLog {
     }
 
     /** The first index in this log whose entry has the same term as the entry at {@code index}. */
-    long firstIndexOfTermAt(long index) {
+    long firstIndexWithSameTerm(long index) {
         // region 1B | throw new TodoException("1B", "find the first entry with the same term");
         long first = index;
         while (first > compactedIndex + 1 && term(first - 1) == term(index)) {

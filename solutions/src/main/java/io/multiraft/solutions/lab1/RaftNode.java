@@ -56,7 +56,7 @@ final class RaftNode implements Raft {
     private static final String HEARTBEAT_TIMER = "heartbeat";
 
     /** A leader may send AppendEntries before the entries are on its own disk (Raft dissertation, section 10.2.1). */
-    private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.sentBeforeFsync();
+    private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.withoutDurabilityBarrier();
 
     private final RaftConfig config;
     private final RaftOptions options;
@@ -254,7 +254,8 @@ final class RaftNode implements Raft {
         if (prevLogIndex > log.lastIndex()) {
             return Replies.appendEntriesConflict(currentTerm, 0, log.lastIndex() + 1);
         }
-        return Replies.appendEntriesConflict(currentTerm, log.term(prevLogIndex), log.firstIndexOfTermAt(prevLogIndex));
+        return Replies.appendEntriesConflict(
+                currentTerm, log.term(prevLogIndex), log.firstIndexWithSameTerm(prevLogIndex));
     }
 
     // endregion

@@ -15,11 +15,11 @@ import java.util.Optional;
 
 /**
  * The state machine's keyspace: the application's records, the client sessions, and the applied index. All changes that
- * a command makes to them are written in one event and therefore atomically. After a crash the applied index always
- * matches the data, and no command is applied twice.
+ * a command makes to them are written in one event, so they are atomic. After a crash the applied index always
+ * matches the data, so no command takes effect twice.
  */
 final class AppliedState implements State {
-    private static final ByteString PROGRESS_KEY = Keys.ofText("applied");
+    private static final ByteString APPLIED_KEY = Keys.ofText("applied");
     private static final ByteString RECORD_PREFIX = Keys.ofText("record/");
     private static final ByteString SESSION_PREFIX = Keys.ofText("session/");
 
@@ -30,7 +30,7 @@ final class AppliedState implements State {
     private long appliedIndex;
     private long appliedBytes;
 
-    /** Creates the state in {@code storage}. The applied index is 0 until {@link #load} is called. */
+    /** Wraps the state that is kept in {@code storage}. The applied index is 0 until {@link #load} is called. */
     AppliedState(Storage storage) {
         this.storage = storage;
         this.records = new PrefixedStorage(storage, StateMachine.KEYSPACE, RECORD_PREFIX);
@@ -44,7 +44,7 @@ final class AppliedState implements State {
         return appliedIndex;
     }
 
-    /** The total size of all entries up to the applied index. Members with equal applied indices have equal totals. */
+    /** The total size of all entries up to the applied index. It determines when the log is compacted. */
     long appliedBytes() {
         return appliedBytes;
     }
@@ -65,7 +65,7 @@ final class AppliedState implements State {
     void save() {
         // region 2C |
         ByteString progress = Keys.ofLong(appliedIndex).concat(Keys.ofLong(appliedBytes));
-        storage.write(Durability.RELAXED, WriteBatch.put(StateMachine.KEYSPACE, PROGRESS_KEY, progress));
+        storage.write(Durability.RELAXED, WriteBatch.put(StateMachine.KEYSPACE, APPLIED_KEY, progress));
         // endregion
     }
 
@@ -76,7 +76,7 @@ final class AppliedState implements State {
      */
     void load() {
         // region 2C |
-        Optional<ByteString> progress = storage.get(StateMachine.KEYSPACE, PROGRESS_KEY);
+        Optional<ByteString> progress = storage.get(StateMachine.KEYSPACE, APPLIED_KEY);
         if (progress.isPresent() && progress.get().size() != 2 * Long.BYTES) {
             throw new IllegalStateException("the stored applied index is invalid: " + progress.get());
         }
@@ -85,12 +85,17 @@ final class AppliedState implements State {
         // endregion
     }
 
-    /** Replaces the whole state with the content of {@code keyspace}, which is a snapshot of another member. */
-    void replaceWith(String keyspace) {
-        // region 2C | throw new TodoException("2C", "replace the state with the content of the keyspace");
+    /**
+     * Replaces the whole state with a snapshot that was received from another server and is stored in
+     * {@code snapshotKeyspace}.
+     */
+    void replaceWith(String snapshotKeyspace) {
+        // region 2C | throw new TodoException("2C", "replace the state with the received snapshot");
         storage.write(
                 Durability.RELAXED,
-                WriteBatch.builder().replace(StateMachine.KEYSPACE, keyspace).build());
+                WriteBatch.builder()
+                        .replace(StateMachine.KEYSPACE, snapshotKeyspace)
+                        .build());
         load();
         // endregion
     }

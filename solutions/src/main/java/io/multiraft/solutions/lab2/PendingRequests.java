@@ -61,7 +61,7 @@ final class PendingRequests {
 
     private final NavigableMap<Long, ProposedEntry> proposedByIndex = new TreeMap<>();
 
-    /** Entries that were applied during a call to {@code propose}: a single-member group commits within the call. */
+    /** Entries that were applied during a call to {@code propose}: a group of one server commits within the call. */
     private final Map<Long, AppliedEntry> appliedDuringPropose = new HashMap<>();
 
     private int proposalsInProgress;
@@ -100,7 +100,7 @@ final class PendingRequests {
      * Makes {@code request} wait for {@code entry}, which Raft has accepted at {@code index}. If that index has already
      * been applied during the proposal, the request completes immediately.
      */
-    void addProposal(long index, ByteString entry, PendingRequest request) {
+    void waitForEntry(long index, ByteString entry, PendingRequest request) {
         // region 2A | throw new TodoException("2A", "remember which request waits for the entry at this index");
         AppliedEntry applied = appliedDuringPropose.get(index);
         if (applied == null) {
@@ -111,7 +111,7 @@ final class PendingRequests {
         // endregion
     }
 
-    /** Called after the proposed command was passed to {@link #addProposal} or rejected. */
+    /** Called after the proposed command was passed to {@link #waitForEntry} or rejected. */
     void endProposal() {
         // region 2A |
         proposalsInProgress--;

@@ -32,9 +32,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A member of the group that replicates an application. It proposes commands to Raft, executes them once they are
+ * One server of a group that replicates an application. It proposes commands to Raft, executes them once they are
  * committed, and completes the requests that wait for them. A command takes effect when it is applied, not when it is
- * received: only then are all earlier commands known, and every member reaches the same result.
+ * received: only then are all earlier commands known, and every server reaches the same result.
  *
  * @param <C> a command of the application
  */
@@ -71,7 +71,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         raft.start(context, services);
     }
 
-    /** Restores the state that this member had before it stopped. */
+    /** Restores the state that this server had before it stopped. */
     void recover() {
         // region 2C |
         state.load();
@@ -104,7 +104,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     }
 
     @Override
-    public void propose(ByteString command, Consumer<Outcome> onOutcome) {
+    public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
         // region 2A | throw new TodoException("2A", "wrap the internal command in a LoggedCommand and propose it");
         proposeEntry(LoggedCommand.newBuilder().setCommand(command).build().toByteString(), onOutcome);
         // endregion
@@ -116,7 +116,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         pendingRequests.beginProposal();
         Proposal proposal = raft.propose(entry);
         if (proposal instanceof Proposal.Accepted accepted) {
-            pendingRequests.addProposal(accepted.index(), entry, addPendingRequest(onOutcome));
+            pendingRequests.waitForEntry(accepted.index(), entry, addPendingRequest(onOutcome));
         } else if (proposal instanceof Proposal.NotLeader notLeader) {
             onOutcome.accept(new Outcome.NotLeader(notLeader.leaderHint()));
         } else if (proposal instanceof Proposal.TooLarge tooLarge) {

@@ -4,7 +4,7 @@ package io.multiraft.solutions.lab4;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
-import io.multiraft.shard.group.FrozenCopy;
+import io.multiraft.shard.group.FrozenCopyInfo;
 import io.multiraft.shard.group.PreviousOwner;
 import io.multiraft.shard.record.BucketRecord;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class BucketEncoding {
                 .setStatus(bucket.status())
                 .setVersion(bucket.version())
                 .setCursor(bucket.cursor());
-        bucket.frozenCopy()
+        bucket.frozenCopyInfo()
                 .ifPresent(copy -> encoded.setFrozenCopyVersion(copy.version()).setFrozenCopyNextGid(copy.nextGid()));
         bucket.previousOwner().ifPresent(owner -> encoded.setPreviousOwner(owner.encode()));
         return encoded.build().toByteString();
@@ -36,7 +36,7 @@ final class BucketEncoding {
                     id,
                     bucket.getStatus(),
                     bucket.getVersion(),
-                    Optional.of(new FrozenCopy(bucket.getFrozenCopyVersion(), bucket.getFrozenCopyNextGid()))
+                    Optional.of(new FrozenCopyInfo(bucket.getFrozenCopyVersion(), bucket.getFrozenCopyNextGid()))
                             .filter(copy -> copy.version() != 0),
                     bucket.hasPreviousOwner()
                             ? Optional.of(PreviousOwner.decode(bucket.getPreviousOwner()))

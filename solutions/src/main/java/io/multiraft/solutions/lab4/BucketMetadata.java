@@ -3,8 +3,8 @@ package io.multiraft.solutions.lab4;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
-import io.multiraft.shard.group.BucketOwners;
-import io.multiraft.shard.group.FrozenCopy;
+import io.multiraft.shard.group.FrozenCopyInfo;
+import io.multiraft.shard.group.OwnerChange;
 import io.multiraft.shard.group.PreviousOwner;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
@@ -19,8 +19,8 @@ import java.util.Optional;
  *
  * @param version version of the configuration with which the group last gained or lost the bucket; without meaning if
  *     the status is {@code ABSENT}
- * @param frozenCopy the copy that the group keeps for the new owner after it has lost the bucket. If the group gains
- *     the bucket again and must pull newer data, the first chunk replaces the copy. This is safe: newer data can
+ * @param frozenCopyInfo the copy that the group keeps for the new owner after it has lost the bucket. If the group
+ *     gains the bucket again and must pull newer data, the first chunk replaces the copy. This is safe: newer data can
  *     be pulled only after the new owner has received the whole copy.
  * @param previousOwner if the status is {@code PULLING}, the group that has the data. If the bucket is unassigned and
  *     its last owner was another group, that group. Otherwise empty.
@@ -30,7 +30,7 @@ record BucketMetadata(
         int id,
         BucketStatus status,
         long version,
-        Optional<FrozenCopy> frozenCopy,
+        Optional<FrozenCopyInfo> frozenCopyInfo,
         Optional<PreviousOwner> previousOwner,
         ByteString cursor) {
 
@@ -55,7 +55,7 @@ record BucketMetadata(
      * The metadata in group {@code gid} after a change of the owner. Call this only if the current status is not
      * {@code PULLING}.
      */
-    BucketMetadata afterOwnerChange(BucketOwners move, long gid) {
+    BucketMetadata afterOwnerChange(OwnerChange move, long gid) {
         // region 4B | return move.to() == gid ? serving(id, move.version()) : absent(id);
         if (is(BucketStatus.PULLING)) {
             throw new IllegalStateException("bucket " + id + " cannot change its owner while it is pulled: " + move);
@@ -68,8 +68,8 @@ record BucketMetadata(
     }
 
     // region 4B
-    private BucketMetadata afterGain(BucketOwners move) {
-        if (frozenCopy.filter(FrozenCopy::isUpToDate).isPresent()) {
+    private BucketMetadata afterGain(OwnerChange move) {
+        if (frozenCopyInfo.filter(FrozenCopyInfo::isUpToDate).isPresent()) {
             return serving(id, move.version()); // no other group has owned the bucket since, so the copy is up to date
         }
         return (move.from() == Config.UNASSIGNED ? previousOwner : Optional.of(move.previousOwner()))
@@ -79,18 +79,18 @@ record BucketMetadata(
 
     private BucketMetadata pulling(PreviousOwner from, long sinceVersion) {
         return new BucketMetadata(
-                id, BucketStatus.PULLING, sinceVersion, frozenCopy, Optional.of(from), ByteString.EMPTY);
+                id, BucketStatus.PULLING, sinceVersion, frozenCopyInfo, Optional.of(from), ByteString.EMPTY);
     }
 
-    private BucketMetadata afterLoss(BucketOwners move) {
-        FrozenCopy copy = new FrozenCopy(move.version(), move.to());
+    private BucketMetadata afterLoss(OwnerChange move) {
+        FrozenCopyInfo copy = new FrozenCopyInfo(move.version(), move.to());
         return new BucketMetadata(
                 id, BucketStatus.FROZEN, move.version(), Optional.of(copy), Optional.empty(), ByteString.EMPTY);
     }
 
-    private BucketMetadata afterMoveBetweenOthers(BucketOwners move) {
-        Optional<FrozenCopy> copy =
-                frozenCopy.map(old -> old.isUpToDate() ? new FrozenCopy(old.version(), move.to()) : old);
+    private BucketMetadata afterMoveBetweenOthers(OwnerChange move) {
+        Optional<FrozenCopyInfo> copy =
+                frozenCopyInfo.map(old -> old.isUpToDate() ? new FrozenCopyInfo(old.version(), move.to()) : old);
         Optional<PreviousOwner> lastOwner =
                 move.to() == Config.UNASSIGNED ? Optional.of(move.previousOwner()) : Optional.empty();
         return new BucketMetadata(id, status, version, copy, lastOwner, cursor);
@@ -119,7 +119,7 @@ record BucketMetadata(
 
     /** Whether the group has a frozen copy for the handover with this version. */
     boolean hasFrozenCopyForHandover(long handoverVersion) {
-        return frozenCopy.filter(copy -> copy.version() == handoverVersion).isPresent();
+        return frozenCopyInfo.filter(copy -> copy.version() == handoverVersion).isPresent();
     }
 
     /** The metadata after the frozen copy has been deleted. */

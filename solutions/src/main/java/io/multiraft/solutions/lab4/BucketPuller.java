@@ -84,7 +84,7 @@ final class BucketPuller {
 
     private void handleReply(BucketMetadata bucket, Attempt attempt, PullReply reply) {
         if (reply.getError() == TransferError.OK) {
-            service.propose(
+            service.proposeInternal(
                     GroupCommands.installChunk(reply.getChunk()), outcome -> handleOutcome(bucket, attempt, outcome));
         } else {
             requests.fail(bucket.id(), attempt, reply.getError().name());

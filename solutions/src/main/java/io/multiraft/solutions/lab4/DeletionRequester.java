@@ -80,8 +80,8 @@ final class DeletionRequester {
 
     private void handleReply(Handover handover, Attempt attempt, DeleteReply reply) {
         if (reply.getError() == TransferError.OK) {
-            service.propose(
-                    GroupCommands.completeDeletion(handover), outcome -> handleOutcome(handover, attempt, outcome));
+            service.proposeInternal(
+                    GroupCommands.confirmDeletion(handover), outcome -> handleOutcome(handover, attempt, outcome));
         } else {
             requests.fail(handover, attempt, reply.getError().name());
         }

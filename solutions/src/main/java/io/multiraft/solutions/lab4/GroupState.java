@@ -10,9 +10,9 @@ import io.multiraft.node.Address;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
 import io.multiraft.shard.Key2BucketID;
-import io.multiraft.shard.group.BucketOwners;
 import io.multiraft.shard.group.GroupMultimap;
 import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.group.OwnerChange;
 import io.multiraft.shard.group.PendingDeletions;
 import io.multiraft.shard.group.PreviousOwner;
 import io.multiraft.shard.rpc.BucketStatus;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * The part of the replicated state that describes the group: its current configuration, the metadata of its buckets,
- * and the pending deletions. Only committed commands change it, so it is the same on every member. The fields are a
+ * and the pending deletions. Only committed commands change it, so it is the same on every server. The fields are a
  * cache of the stored state, so that it does not have to be read for each command.
  */
 final class GroupState {
@@ -154,7 +154,7 @@ final class GroupState {
         curConfig = next;
         state.put(CONFIG_KEY, ConfigEncoding.encode(curConfig).toByteString());
         for (int id = 0; id < curConfig.buckets().size(); id++) {
-            BucketOwners move = BucketOwners.of(id, previous, curConfig);
+            OwnerChange move = OwnerChange.of(id, previous, curConfig);
             if (move.changesOwner()) {
                 put(bucket(id).afterOwnerChange(move, gid), state);
             }
@@ -173,8 +173,8 @@ final class GroupState {
     // ---- handovers ----------------------------------------------------------------------------------------------
 
     /**
-     * Whether this member can serve requests for {@code handover}: {@code OK} if the group has a frozen copy for it,
-     * {@code NOT_YET} if this member has not applied the configuration of the handover, {@code GONE} if the group no
+     * Whether this server can serve requests for {@code handover}: {@code OK} if the group has a frozen copy for it,
+     * {@code NOT_YET} if this server has not applied the configuration of the handover, {@code GONE} if the group no
      * longer has the frozen copy.
      */
     TransferError transferStatus(Handover handover) {
@@ -225,7 +225,7 @@ final class GroupState {
     }
 
     /** Removes a pending deletion: the previous owner has deleted its frozen copy. */
-    void completeDeletion(Handover handover, State state) {
+    void confirmDeletion(Handover handover, State state) {
         // region 4D | throw new TodoException("4D", "remove the pending deletion");
         pendingDeletions.remove(handover, state);
         // endregion

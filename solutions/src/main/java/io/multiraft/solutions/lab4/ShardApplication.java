@@ -16,7 +16,7 @@ import io.multiraft.shard.record.GroupCommand;
 
 /**
  * The application that a group replicates. The log contains the commands of clients and all changes of the group's
- * buckets. So all members agree whether a client's command comes before or after the loss of its bucket.
+ * buckets. So all servers agree whether a client's command comes before or after the loss of its bucket.
  */
 final class ShardApplication implements Application<GroupCommand> {
     private static final ByteString WRONG_GROUP =
@@ -45,8 +45,8 @@ final class ShardApplication implements Application<GroupCommand> {
             case CONFIG -> adopt(ConfigEncoding.decode(command.getConfig()), state);
             case INSTALL -> group.install(command.getInstall(), state);
             case DELETE -> group.deleteFrozenCopy(GroupCommands.handoverOf(command.getDelete()), state);
-            case COMPLETE_DELETION ->
-                group.completeDeletion(GroupCommands.handoverOf(command.getCompleteDeletion()), state);
+            case CONFIRM_DELETION ->
+                group.confirmDeletion(GroupCommands.handoverOf(command.getConfirmDeletion()), state);
             case NO_OP, COMMAND_NOT_SET -> {}
         }
         // only the commands of clients have sessions, so it does not matter whether the reply is recorded

@@ -35,10 +35,10 @@ import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.shard.rpc.TransferError;
 
 /**
- * A member of a group that owns buckets (book, chapter 6: ShardKV). It passes the commands of clients to the replicated
- * service. While it is the leader, it also proposes new configurations, pulls the buckets that the group gains, and
- * asks the previous owners to delete their copies. What remains to be done follows from the {@link GroupState}, so a
- * new leader continues where its predecessor stopped.
+ * One server of a group that owns buckets (book, chapter 6: ShardKV). It passes the commands of clients to the
+ * replicated service. While it is the leader, it also proposes new configurations, pulls the buckets that the group
+ * gains, and asks the previous owners to delete their copies. What remains to be done follows from the
+ * {@link GroupState}, so a new leader continues where its predecessor stopped.
  */
 final class ShardKv implements ShardMember {
     private static final String POLL_TIMER = "shard/poll";
@@ -56,7 +56,7 @@ final class ShardKv implements ShardMember {
     /** Whether a query for a configuration, or the proposal of one, is in progress. */
     private boolean isPolling;
 
-    /** The last term in which this member has proposed a no-op. */
+    /** The last term in which this server has proposed a no-op. */
     private long lastNoOpTerm;
 
     ShardKv(long gid, Application<KvCommand> store, ShardOptions options) {
@@ -86,15 +86,15 @@ final class ShardKv implements ShardMember {
             puller.requests().expireAttempts(context.nowMicros());
             deletionRequester.requests().expireAttempts(context.nowMicros());
             proposeNoOpIfNeeded();
-            startPendingWork();
+            runBackgroundTasksNow();
         } else {
             puller.requests().cancelAll();
             deletionRequester.requests().cancelAll();
         }
     }
 
-    /** Starts all work that is necessary and not in progress, if this member is the leader. */
-    private void startPendingWork() {
+    /** If this server is the leader, starts each background task that is necessary and not in progress. */
+    private void runBackgroundTasksNow() {
         if (isLeader()) {
             pollConfig();
             puller.sendRequests();
@@ -146,7 +146,7 @@ final class ShardKv implements ShardMember {
     // region 4A
     private void handleConfigResult(ConfigResult result) {
         if (result instanceof ConfigResult.Found found && group.accepts(found.config())) {
-            service.propose(
+            service.proposeInternal(
                     GroupCommands.adoptConfig(found.config()), outcome -> handleConfigOutcome(found.config(), outcome));
         } else {
             isPolling = false;
@@ -157,7 +157,7 @@ final class ShardKv implements ShardMember {
         isPolling = false;
         if (outcome instanceof Outcome.Replied && group.curConfig().version() == next.version()) {
             traceAdoption(next.version());
-            startPendingWork();
+            runBackgroundTasksNow();
         }
     }
 
@@ -169,7 +169,7 @@ final class ShardKv implements ShardMember {
                         group.gid(),
                         bucket.id(),
                         version,
-                        bucket.frozenCopy().orElseThrow().nextGid())));
+                        bucket.frozenCopyInfo().orElseThrow().nextGid())));
     }
 
     // endregion
@@ -183,7 +183,7 @@ final class ShardKv implements ShardMember {
         RaftStatus status = service.status();
         if (lastNoOpTerm != status.term() && status.lastApplied() < status.lastIndex()) {
             lastNoOpTerm = status.term();
-            service.propose(GroupCommands.noOp(), outcome -> startPendingWork());
+            service.proposeInternal(GroupCommands.noOp(), outcome -> runBackgroundTasksNow());
         }
         // endregion
     }
@@ -210,7 +210,7 @@ final class ShardKv implements ShardMember {
         Handover handover = new Handover(request.getBucket(), request.getVersion());
         TransferError status = group.transferStatus(handover);
         if (status == TransferError.OK) {
-            service.propose(
+            service.proposeInternal(
                     GroupCommands.deleteFrozenCopy(handover), outcome -> replyToDelete(handover, outcome, reply));
         } else {
             // GONE means that there is nothing to delete, now or later: all members apply the same log

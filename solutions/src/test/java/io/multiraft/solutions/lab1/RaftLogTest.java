@@ -216,7 +216,7 @@ class RaftLogTest {
         return prevIndex > follower.lastIndex()
                 ? leader.nextIndexAfterConflict(prevIndex, 0, follower.lastIndex() + 1)
                 : leader.nextIndexAfterConflict(
-                        prevIndex, follower.term(prevIndex), follower.firstIndexOfTermAt(prevIndex));
+                        prevIndex, follower.term(prevIndex), follower.firstIndexWithSameTerm(prevIndex));
     }
 
     @Test

@@ -40,7 +40,7 @@ class PendingRequestsTest {
     void anEntryMayBeAppliedBeforeProposeReturns() {
         pending.beginProposal();
         pending.entryApplied(5, A, DONE);
-        pending.addProposal(5, A, pending.add(outcomes::add, 100));
+        pending.waitForEntry(5, A, pending.add(outcomes::add, 100));
         pending.endProposal();
         assertThat(outcomes).containsExactly(DONE);
         assertThat(pending.expire(1_000)).isEmpty();
@@ -52,7 +52,7 @@ class PendingRequestsTest {
         pending.beginProposal();
         pending.entryApplied(5, A, DONE);
         propose(6, B, 100);
-        pending.addProposal(5, A, pending.add(outcomes::add, 100));
+        pending.waitForEntry(5, A, pending.add(outcomes::add, 100));
         pending.endProposal();
         assertThat(outcomes).containsExactly(DONE);
         pending.entryApplied(6, B, DONE);
@@ -111,7 +111,7 @@ class PendingRequestsTest {
 
     private void propose(long index, ByteString entry, long deadlineMicros) {
         pending.beginProposal();
-        pending.addProposal(index, entry, pending.add(outcomes::add, deadlineMicros));
+        pending.waitForEntry(index, entry, pending.add(outcomes::add, deadlineMicros));
         pending.endProposal();
     }
 }

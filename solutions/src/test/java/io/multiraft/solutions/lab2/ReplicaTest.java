@@ -112,7 +112,7 @@ class ReplicaTest {
         boot();
         raft.becomeFollowerOf("n2");
         submit(7, 1, "a");
-        service.propose(bytes("b"), outcomes::add);
+        service.proposeInternal(bytes("b"), outcomes::add);
         assertThat(outcomes).containsExactly(notLeader("n2"), notLeader("n2"));
     }
 
@@ -176,7 +176,7 @@ class ReplicaTest {
     void anEmptyCommandWithoutASessionIsExecuted() {
         boot();
         submit(0, 0, "");
-        service.propose(ByteString.EMPTY, outcomes::add);
+        service.proposeInternal(ByteString.EMPTY, outcomes::add);
         raft.commit();
         assertThat(outcomes).containsExactly(replied(""), replied(""));
     }
@@ -219,8 +219,8 @@ class ReplicaTest {
     @Test
     void commandsWithoutASessionAreExecutedEachTimeTheyAreCommitted() {
         boot();
-        service.propose(bytes("a"), outcomes::add);
-        service.propose(bytes("a"), outcomes::add);
+        service.proposeInternal(bytes("a"), outcomes::add);
+        service.proposeInternal(bytes("a"), outcomes::add);
         raft.commit();
         assertThat(textIn(service)).isEqualTo("aa");
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.node.Address;
-import io.multiraft.shard.group.BucketOwners;
-import io.multiraft.shard.group.FrozenCopy;
+import io.multiraft.shard.group.FrozenCopyInfo;
+import io.multiraft.shard.group.OwnerChange;
 import io.multiraft.shard.group.PreviousOwner;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
@@ -28,7 +28,7 @@ class BucketMetadataTest {
     /** Changes the owner of the bucket in the next version of the configuration. */
     private BucketMetadataTest changeOwner(long fromGid, long toGid) {
         bucket = bucket.afterOwnerChange(
-                new BucketOwners(++version, fromGid, fromGid == 0 ? List.of() : ADDRESSES, toGid), 1);
+                new OwnerChange(++version, fromGid, fromGid == 0 ? List.of() : ADDRESSES, toGid), 1);
         assertThat(BucketEncoding.decode(7, BucketEncoding.encode(bucket))).isEqualTo(bucket);
         return this;
     }
@@ -68,16 +68,16 @@ class BucketMetadataTest {
     void aLostBucketIsFrozenForTheNewOwner() {
         changeOwner(0, 1).changeOwner(1, 2);
         assertThat(bucket.status()).isEqualTo(BucketStatus.FROZEN);
-        assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 2));
+        assertThat(bucket.frozenCopyInfo()).contains(new FrozenCopyInfo(2, 2));
         assertThat(bucket.withoutFrozenCopy().status()).isEqualTo(BucketStatus.ABSENT);
     }
 
     @Test
     void theCopyOfAnUnassignedBucketStaysFrozenWhenAnotherGroupGainsIt() {
         changeOwner(0, 1).changeOwner(1, 0);
-        assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 0));
+        assertThat(bucket.frozenCopyInfo()).contains(new FrozenCopyInfo(2, 0));
         changeOwner(0, 3);
-        assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 3));
+        assertThat(bucket.frozenCopyInfo()).contains(new FrozenCopyInfo(2, 3));
         assertThat(bucket.status()).isEqualTo(BucketStatus.FROZEN);
     }
 
@@ -91,7 +91,7 @@ class BucketMetadataTest {
     void aCopyIsOutdatedOnceAnotherGroupHasOwnedTheBucket() {
         changeOwner(0, 1).changeOwner(1, 0).changeOwner(0, 2).changeOwner(2, 0).changeOwner(0, 1);
         assertPulledFrom(2, 4);
-        assertThat(bucket.frozenCopy()).contains(new FrozenCopy(2, 2));
+        assertThat(bucket.frozenCopyInfo()).contains(new FrozenCopyInfo(2, 2));
     }
 
     @Test

@@ -245,7 +245,7 @@ class HandoverTest {
                     Group previousOwner = groups.get((int) gid - 1);
                     sentDeletions.add(handover);
                     previousOwner.state.deleteFrozenCopy(handover, previousOwner.content);
-                    group.state.completeDeletion(handover, group.content);
+                    group.state.confirmDeletion(handover, group.content);
                 }
             }
         }

@@ -8,6 +8,7 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,8 @@ import java.util.Set;
 /**
  * Checks the Log Matching Property on all entries in AppendEntries requests: entries with the same index and term
  * always have the same command, and their preceding entries have the same term. Also checks that terms never decrease
- * within a log, and that a leader never changes the entries of its own log.
+ * within a log, that a leader never changes the entries of its own log, and that a snapshot ends with an entry that
+ * exists.
  */
 final class LogMatchingOracle extends RaftOracle {
 
@@ -37,6 +39,12 @@ final class LogMatchingOracle extends RaftOracle {
     private final Map<Long, Map<Long, Long>> leaderLogs = new HashMap<>();
 
     private final Set<Long> sentIndices = new HashSet<>();
+
+    private final ObservedGroup group;
+
+    LogMatchingOracle(ObservedGroup group) {
+        this.group = group;
+    }
 
     /** Whether any server has sent an entry with this index. */
     boolean wasSent(long index) {
@@ -83,6 +91,18 @@ final class LogMatchingOracle extends RaftOracle {
         if (request.getEntriesCount() > 0) {
             checkSameEntry(message.to(), index + 1, prevTerm, request.getEntries(0));
         }
+    }
+
+    @Override
+    void onSent(Message message, InstallSnapshotRequest request) {
+        Position last = new Position(request.getLastIncludedIndex(), request.getLastIncludedTerm());
+        // this oracle does not see the entries that scripted leaders send
+        Violation.unless(
+                group.hasScriptedMembers() || !wasSent(last.index()) || entries.containsKey(last),
+                Property.LOG_MATCHING,
+                () -> message.from() + " sends a snapshot with lastIncludedIndex " + last.index()
+                        + " and lastIncludedTerm " + last.term()
+                        + ", but no leader has sent an entry with this index and term.");
     }
 
     private Map<Long, Long> logOf(long leaderTerm) {

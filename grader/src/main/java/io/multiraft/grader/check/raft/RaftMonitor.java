@@ -43,7 +43,7 @@ public final class RaftMonitor implements Observer {
     public RaftMonitor(Simulation simulation, int members, boolean checkDurability) {
         this.simulation = simulation;
         group = new ObservedGroup(members);
-        LogMatchingOracle logs = new LogMatchingOracle();
+        LogMatchingOracle logs = new LogMatchingOracle(group);
         AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
         commits = new CommitOracle(group, logs);
         applies = new ApplyOracle();

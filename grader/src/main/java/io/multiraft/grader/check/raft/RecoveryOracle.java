@@ -117,9 +117,10 @@ final class RecoveryOracle extends RaftOracle {
                 () -> node + " voted in term " + vote.term() + ", but " + describeTermAfterRestart(reply));
     }
 
+    /** The term in the reply is not shown, because the copy may have adopted it from the oracle's request. */
     private static String describeTermAfterRestart(RequestVoteReply reply) {
-        return "after a restart it would reply to RequestVote "
-                + (reply.getTerm() == 0 ? "with term 0 or not at all." : "with term " + reply.getTerm() + ".");
+        return "after a restart it would reply to RequestVote with a lower term"
+                + (reply.getTerm() == 0 ? ", or not at all." : ".");
     }
 
     /** A member other than {@code candidate}, and other than the node itself if the group is large enough. */

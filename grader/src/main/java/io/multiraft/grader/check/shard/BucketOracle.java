@@ -232,9 +232,8 @@ public final class BucketOracle implements Observer {
                     Property.EXACTLY_ONCE,
                     Property.LINEARIZABILITY,
                     describe(command) + " took effect twice: in " + earlier + " and in " + write
-                            + ". A command must take effect only once, even if the client sends it several times."
-                            + " Owners of bucket " + bucketId + ": "
-                            + configs.describeOwners(bucketId) + ".");
+                            + ". A command must take effect only once, even if the client sends it several times. "
+                            + configs.describeOwners(bucketId, configs.latestVersion()));
         }
     }
 
@@ -254,8 +253,8 @@ public final class BucketOracle implements Observer {
                     Property.LINEARIZABILITY,
                     write + " executed " + describe(command) + " on bucket " + bucketId
                             + ", which the group did not own."
-                            + explainLostOwnership(write, bucket, sentVersion) + " Owners of bucket " + bucketId + ": "
-                            + configs.describeOwners(bucketId) + ".");
+                            + explainLostOwnership(write, bucket, sentVersion) + " "
+                            + configs.describeOwners(bucketId, Math.max(lastVersion, sentVersion)));
         }
         boolean moved = bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid();
         handovers += moved ? 1 : 0;
@@ -264,7 +263,8 @@ public final class BucketOracle implements Observer {
 
     private static String explainLostOwnership(AppliedWrite write, BucketHistory bucket, long sentVersion) {
         if (bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid()) {
-            return " Before that, " + bucket.lastWrite.get() + " wrote to the bucket as its owner in version "
+            return " Before that, " + bucket.lastWrite.get()
+                    + " had written to the bucket. That group owned it in version "
                     + bucket.lastWrite.get().configVersion() + ".";
         }
         return sentVersion > 0
@@ -298,14 +298,12 @@ public final class BucketOracle implements Observer {
             ExecutedWrite.StoredValue found,
             boolean moved) {
         String writer = Optional.ofNullable(bucket.lastWriteByKey.get(key))
-                .map(last -> ", after the last write to this key, in " + last + ", the owner in version "
-                        + last.configVersion())
+                .map(last -> ", after the last write to this key, in " + last)
                 .orElse(", because no write to this key took effect");
-        return "Key " + text(key) + " of bucket " + bucketId + " had a wrong value in " + write
-                + ", the owner in version " + write.configVersion() + ". Found: " + found
+        return "Key " + text(key) + " of bucket " + bucketId + " had a wrong value in " + write + ". Found: " + found
                 + ". Expected: " + expected + writer + ". "
                 + (moved ? "The previous write to this bucket was in " + bucket.lastWrite.get() + ". " : "")
-                + "Owners of bucket " + bucketId + ": " + configs.describeOwners(bucketId) + ".";
+                + configs.describeOwners(bucketId, write.configVersion());
     }
 
     // ---- text of violations -----------------------------------------------------------------------------------------

@@ -95,6 +95,6 @@ public final class GarbageChecker {
     private String describe(long gid, SimNode server, String what, ByteString key) {
         int bucket = bucketOf.applyAsInt(key);
         return server + " of group " + gid + " still stores " + what + " key \"" + key.toStringUtf8() + "\" in bucket "
-                + bucket + ". Owners of bucket " + bucket + ": " + configs.describeOwners(bucket) + ".";
+                + bucket + ". " + configs.describeOwners(bucket, configs.latestVersion());
     }
 }

@@ -9,6 +9,8 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -18,6 +20,8 @@ import java.util.TreeMap;
  */
 public final class KnownConfigs implements Observer {
     private static final String METHOD = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
+
+    private static final int MAX_LISTED_OWNERS = 8;
 
     private final TreeMap<Long, Config> versions = new TreeMap<>();
 
@@ -69,21 +73,28 @@ public final class KnownConfigs implements Observer {
                 .findFirst();
     }
 
-    /** All owners of {@code bucket} as text, for example {@code group 1 from version 1, none from version 4}. */
-    String describeOwners(int bucket) {
-        StringBuilder owners = new StringBuilder();
+    /**
+     * A sentence that lists the owners of {@code bucket}. If there are many, it lists only those around the version
+     * {@code focus}.
+     */
+    String describeOwners(int bucket, long focus) {
+        List<String> owners = new ArrayList<>();
+        int countUpToFocus = 0;
         long previousOwner = Config.UNASSIGNED;
         for (Config config : versions.values()) {
             long owner = ownerIn(config, bucket);
             if (owner != previousOwner) {
-                owners.append(owners.length() == 0 ? "" : ", ")
-                        .append(owner == Config.UNASSIGNED ? "none" : "group " + owner)
-                        .append(" from version ")
-                        .append(config.version());
+                owners.add(
+                        (owner == Config.UNASSIGNED ? "none" : "group " + owner) + " from version " + config.version());
+                countUpToFocus += config.version() <= focus ? 1 : 0;
             }
             previousOwner = owner;
         }
-        return owners.length() == 0 ? "none so far" : owners.toString();
+        int end = Math.min(owners.size(), Math.max(MAX_LISTED_OWNERS, countUpToFocus + 2));
+        int start = Math.max(0, end - MAX_LISTED_OWNERS);
+        return "Owners of bucket " + bucket + ": " + (start > 0 ? "…, " : "")
+                + (owners.isEmpty() ? "none so far" : String.join(", ", owners.subList(start, end)))
+                + (end < owners.size() ? ", …" : ".");
     }
 
     private static long ownerIn(Config config, int bucket) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.check.shard;
 
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
@@ -21,22 +22,44 @@ public final class LastHandoverMessages implements Observer {
 
     private static final class Messages {
         Message lastRequest;
-        Message lastReply;
+
+        /** The reply to {@code lastRequest}; null if none has arrived. */
+        Message reply;
+
+        boolean isReplyIgnored;
+
+        /** The latest reply to an earlier request; null if there is none. */
+        Message previousReply;
     }
 
     private final Map<Handover, Messages> messagesByHandover = new HashMap<>();
+    private final Simulation simulation;
+
+    /** Creates an observer for {@code simulation}. The caller must add it to the simulation. */
+    public LastHandoverMessages(Simulation simulation) {
+        this.simulation = simulation;
+    }
 
     @Override
     public void onSend(Message message) {
         if (!message.isReply() && isHandoverMessage(message)) {
-            messagesOf(message).lastRequest = message;
+            Messages messages = messagesOf(message);
+            messages.lastRequest = message;
+            messages.previousReply = messages.reply == null ? messages.previousReply : messages.reply;
+            messages.reply = null;
         }
     }
 
     @Override
     public void onDeliver(Message message) {
         if (message.isReply() && isHandoverMessage(message)) {
-            messagesOf(message.request()).lastReply = message;
+            Messages messages = messagesOf(message.request());
+            if (message.request().id() != messages.lastRequest.id()) {
+                messages.previousReply = message;
+            } else if (messages.reply == null) {
+                messages.reply = message;
+                messages.isReplyIgnored = simulation.isIgnored(message);
+            }
         }
     }
 
@@ -67,13 +90,17 @@ public final class LastHandoverMessages implements Observer {
         String lastRequestText =
                 request.from() + (request.methodName().equals("Pull") ? " last asked " : " last sent a chunk to ")
                         + request.to() + " at " + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
-        Message reply = messages.lastReply;
-        if (reply == null) {
-            return lastRequestText + ", but no reply has arrived";
+        if (messages.reply != null) {
+            return lastRequestText
+                    + (messages.isReplyIgnored
+                            ? ", and the reply arrived after the deadline of the call"
+                            : ", and the reply was " + errorOf(messages.reply));
         }
-        return lastRequestText + ", and the last reply"
-                + (reply.from().equals(request.to()) ? "" : ", from " + reply.from() + ",") + " was "
-                + errorOf(reply);
+        Message previous = messages.previousReply;
+        return lastRequestText + ", but no reply has arrived"
+                + (previous == null
+                        ? ""
+                        : " (" + previous.from() + " answered an earlier request with " + errorOf(previous) + ")");
     }
 
     private static TransferError errorOf(Message reply) {

@@ -145,7 +145,7 @@ final class ClassGradeCommand implements Callable<Integer> {
             printLine((total - newResults) + " of " + total + " submissions already had a result.");
         }
         submissionsByStatus.forEach(
-                (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.words())));
+                (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.description())));
         if (!others.isEmpty()) {
             printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
                     + UntrustedText.printable(String.join(", ", others)));

@@ -78,7 +78,7 @@ public record GradeTable(List<String> labs, List<Row> rows, List<StepStatistics>
         double weights = 0;
         for (Map.Entry<String, LabGrade> grade : grades.entrySet()) {
             double weight = rules.weight(grade.getKey());
-            sum += weight * grade.getValue().share();
+            sum += weight * grade.getValue().fractionOfMax();
             weights += weight;
         }
         return weights == 0 ? 0 : 100 * sum / weights;

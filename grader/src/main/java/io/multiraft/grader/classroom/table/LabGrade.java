@@ -12,8 +12,8 @@ import java.util.List;
  * The grade of one submission for one lab.
  *
  * @param result what the grader has found; null if there is no result
- * @param points the points that count, after corrections and the deduction for late days; never negative
- * @param remarks what has changed the points, or why there are no points
+ * @param points the points that count, after the late penalty and manual corrections; never negative
+ * @param remarks notes for the grade table, for example about late days and manual corrections
  */
 record LabGrade(SubmissionResult result, double points, List<String> remarks) {
 
@@ -24,27 +24,27 @@ record LabGrade(SubmissionResult result, double points, List<String> remarks) {
     static final LabGrade NOT_GRADED = new LabGrade(null, 0, List.of("not graded yet"));
 
     /**
-     * Applies the rules of a class to a result.
+     * Computes the grade: applies the late penalty and the instructor's manual corrections to a result.
      *
-     * @param freeDays how many of the late days cost nothing
-     * @param corrections the corrections for this submission and lab
+     * @param freeDaysUsed the number of late days that are exempt from the daily penalty; at most {@code daysLate}
+     * @param corrections points that the instructor adds or subtracts by hand for this submission and lab
      */
     static LabGrade of(
-            SubmissionResult result, LateRule rule, int daysLate, int freeDays, List<Correction> corrections) {
+            SubmissionResult result, LateRule rule, int daysLate, int freeDaysUsed, List<Correction> corrections) {
         List<String> remarks = new ArrayList<>();
         if (result.status() != Status.GRADED) {
-            remarks.add(result.status().words());
+            remarks.add(result.status().description());
         }
-        if (result.why() != null) {
-            remarks.add("graded again: " + result.why());
+        if (result.regradeReason() != null) {
+            remarks.add("graded again: " + result.regradeReason());
         }
         double points = result.score();
         if (daysLate > 0) {
             boolean tooLate = rule.maxDays() != null && daysLate > rule.maxDays();
-            double percent = tooLate ? 100 : Math.min(100, (daysLate - freeDays) * rule.percentPerDay());
+            double percent = tooLate ? 100 : Math.min(100, (daysLate - freeDaysUsed) * rule.percentPerDay());
             points *= 1 - percent / 100;
             remarks.add(daysLate + (daysLate == 1 ? " day late" : " days late")
-                    + (freeDays > 0 ? " (" + freeDays + " free)" : "") + ": -" + Numbers.text(percent) + "%");
+                    + (freeDaysUsed > 0 ? " (" + freeDaysUsed + " free)" : "") + ": -" + Numbers.text(percent) + "%");
         }
         for (Correction correction : corrections) {
             points += correction.points();
@@ -54,8 +54,8 @@ record LabGrade(SubmissionResult result, double points, List<String> remarks) {
         return new LabGrade(result, Math.max(0, points), remarks);
     }
 
-    /** The share of the possible points, from 0 to 1, or more after corrections. */
-    double share() {
+    /** The points divided by the maximum. Manual corrections can raise this fraction above 1. */
+    double fractionOfMax() {
         return result == null || result.max() == 0 ? 0 : points / result.max();
     }
 }

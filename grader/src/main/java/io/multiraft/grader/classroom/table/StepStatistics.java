@@ -39,18 +39,24 @@ record StepStatistics(String step, int graded, int complete, int notStarted, Map
                 .toList();
     }
 
-    private static StepStatistics of(String name, List<GradeReport.Step> steps) {
+    /** {@code stepResults} contains the result of each submission for the same step. */
+    private static StepStatistics of(String name, List<GradeReport.Step> stepResults) {
         return new StepStatistics(
-                name, steps.size(), count(steps, Status.PASSED), count(steps, Status.NOT_STARTED), violations(steps));
+                name,
+                stepResults.size(),
+                count(stepResults, Status.PASSED),
+                count(stepResults, Status.NOT_STARTED),
+                violations(stepResults));
     }
 
-    private static int count(List<GradeReport.Step> steps, Status status) {
-        return (int) steps.stream().filter(step -> step.status() == status).count();
+    private static int count(List<GradeReport.Step> stepResults, Status status) {
+        return (int)
+                stepResults.stream().filter(step -> step.status() == status).count();
     }
 
-    private static Map<Property, Integer> violations(List<GradeReport.Step> steps) {
+    private static Map<Property, Integer> violations(List<GradeReport.Step> stepResults) {
         Map<Property, Integer> counts = new TreeMap<>();
-        for (GradeReport.Step step : steps) {
+        for (GradeReport.Step step : stepResults) {
             step.tests().stream()
                     .filter(test -> test.failure() != null && test.failure().property() != null)
                     .map(test -> test.failure().property())

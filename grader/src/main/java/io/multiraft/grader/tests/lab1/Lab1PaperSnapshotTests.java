@@ -191,7 +191,8 @@ final class Lab1PaperSnapshotTests {
         throw new Violation(
                 Property.LIVENESS,
                 "n3, whose log is empty, needs a " + description + ", but n1 sent none in the last 2 s."
-                        + " A chunk that gets no reply must be sent again. " + SEND_SNAPSHOT);
+                        + " A leader must continue at the next_offset of the last reply, and send a chunk again if it gets no reply. "
+                        + SEND_SNAPSHOT);
     }
 
     /** n3 replies to a chunk, and asks for the chunk at {@code nextOffset}. */

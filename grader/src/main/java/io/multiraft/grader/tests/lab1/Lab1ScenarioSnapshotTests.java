@@ -46,12 +46,12 @@ final class Lab1ScenarioSnapshotTests {
         cluster.commit(400).onServers(2);
         for (int node : cluster.others(follower)) {
             cluster.expect(
-                    cluster.raftBytesInAllKeyspaces(node) <= LOG_BYTES_MAX_AFTER_CRASH,
+                    cluster.raftStateBytes(node) <= LOG_BYTES_MAX_AFTER_CRASH,
                     Property.SIZE_BUDGET,
                     "n" + follower + " crashed after it had missed 60 large commands, for which it needed a"
                             + " snapshot. After 400 more commands, n" + node
                             + " may store at most " + LOG_BYTES_MAX_AFTER_CRASH
-                            + " bytes of term, vote and log, but it stores " + cluster.raftBytesInAllKeyspaces(node)
+                            + " bytes of term, vote and log, but it stores " + cluster.raftStateBytes(node)
                             + " bytes");
         }
     }
@@ -176,12 +176,12 @@ final class Lab1ScenarioSnapshotTests {
     private static void expectSmallLogs(RaftCluster cluster) {
         for (int node = 1; node <= cluster.size(); node++) {
             cluster.expect(
-                    cluster.raftBytesInAllKeyspaces(node) <= LOG_BYTES_MAX,
+                    cluster.raftStateBytes(node) <= LOG_BYTES_MAX,
                     Property.SIZE_BUDGET,
                     "n" + node + " may store at most " + LOG_BYTES_MAX
                             + " bytes of term, vote and log, because it must compact its log every " + COMPACT_EVERY
                             + " entries, but at index " + cluster.lastApplied(node)
-                            + " it stores " + cluster.raftBytesInAllKeyspaces(node) + " bytes");
+                            + " it stores " + cluster.raftStateBytes(node) + " bytes");
         }
     }
 

@@ -161,11 +161,12 @@ final class ScriptedFollower {
         rejections++;
         long prevLogIndex = incoming.request().getPrevLogIndex();
         long conflictTerm = sendsConflictHints && prevLogIndex <= lastLogIndex() ? term(prevLogIndex) : 0;
-        long conflictIndex = sendsConflictHints ? Math.min(firstIndexOfTermAt(prevLogIndex), lastLogIndex() + 1) : 0;
+        long conflictIndex =
+                sendsConflictHints ? Math.min(firstIndexWithSameTerm(prevLogIndex), lastLogIndex() + 1) : 0;
         reply(incoming.request(), () -> node.receiveRejection(incoming, conflictTerm, conflictIndex));
     }
 
-    private long firstIndexOfTermAt(long index) {
+    private long firstIndexWithSameTerm(long index) {
         long first = index;
         while (index <= lastLogIndex() && first > lastIncludedIndex + 1 && term(first - 1) == term(index)) {
             first--;

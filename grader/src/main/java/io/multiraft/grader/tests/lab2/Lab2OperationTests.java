@@ -201,7 +201,7 @@ final class Lab2OperationTests {
         cluster.expect(
                 reply.getError() == ErrorCode.TOO_LARGE && reply.getLimitBytes() == limit,
                 Property.SIZE_BUDGET,
-                "A key or value above the limit of " + limit
+                "A command whose key, value or resulting value is longer than " + limit
                         + " bytes must be rejected with TOO_LARGE and this limit, but the reply was " + reply.getError()
                         + " with the limit " + reply.getLimitBytes());
     }

@@ -369,7 +369,7 @@ final class Lab2ReadTests {
                 Property.SIZE_BUDGET,
                 "Reads must write nothing to the log, but during 50 reads the commit index went from "
                         + committed + " to "
-                        + cluster.commitIndex() + ", and the raft keyspace of n" + leader + " from " + bytes + " to "
+                        + cluster.commitIndex() + ", and the size of the log of n" + leader + " from " + bytes + " to "
                         + cluster.raftStateBytes(leader) + " bytes");
         cluster.expect(
                 millis <= 20,

@@ -122,9 +122,9 @@ final class Lab2SnapshotTests {
                     cluster.expect(
                             bytes <= 8 * SHORT_LOG.compactAfterBytes(),
                             Property.SIZE_BUDGET,
-                            "The raft keyspace may take at most " + 8 * SHORT_LOG.compactAfterBytes()
+                            "Term, vote and log may take at most " + 8 * SHORT_LOG.compactAfterBytes()
                                     + " bytes, 8 times the limit for log compaction, but n" + node + " stores " + bytes
-                                    + " bytes in it");
+                                    + " bytes");
                 }
             }
         }

@@ -21,6 +21,9 @@ final class ApplicationUnderTest {
     private final int nBuckets;
     private MeasuredState state;
 
+    /** How the server got its state, as the beginning of a message. */
+    private String situation = "";
+
     private ApplicationUnderTest(ConfigTrial trial, int nBuckets, MeasuredState state) {
         this.application = trial.application(nBuckets);
         this.nBuckets = nBuckets;
@@ -35,12 +38,15 @@ final class ApplicationUnderTest {
 
     /** Creates the application of a server that starts with {@code state}, as after a restart. */
     static ApplicationUnderTest withState(ConfigTrial trial, int nBuckets, MeasuredState state) {
-        return new ApplicationUnderTest(trial, nBuckets, state);
+        ApplicationUnderTest restarted = new ApplicationUnderTest(trial, nBuckets, state);
+        restarted.situation = "The server has restarted. ";
+        return restarted;
     }
 
     /** Replaces the state by that of a snapshot. */
     void installSnapshot(MeasuredState other) {
         state = other;
+        situation = "The server has installed a snapshot. ";
         application.stateReplaced(state);
     }
 
@@ -89,7 +95,8 @@ final class ApplicationUnderTest {
         if (readReply.getError() != ErrorCode.OK || !readReply.hasConfig()) {
             throw new Violation(
                     Property.CONFIG_HISTORY,
-                    "A query for " + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
+                    situation + "A query for "
+                            + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
                             + " must return this version, but it returned " + FieldText.of(readReply) + ".");
         }
         return ConfigEncoding.decode(readReply.getConfig());

@@ -16,6 +16,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
@@ -241,7 +242,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         Config before = versions.get(versions.size() - 1);
         if (bucketsOfReceiver != nBuckets
                 || CommandRules.groupsAfter(before, command).isEmpty()) {
-            expectRefused(description, reply, isCommand ? bucketsOfReceiver : nBuckets);
+            expectRefused(description + addressesOf(command), reply, isCommand ? bucketsOfReceiver : nBuckets);
         } else {
             expectNewVersion(command, description, reply, before);
         }
@@ -261,6 +262,18 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
                 Property.CONFIG_HISTORY,
                 "A server with " + nBuckets + " buckets must stop with a WrongNumberOfBucketsException if the first"
                         + " command is " + description + ", but it continued");
+    }
+
+    /** The addresses in a Join, which may be the reason why it is invalid. Empty for other commands. */
+    private static String addressesOf(ConfigCommand command) {
+        return command.hasJoin()
+                ? " with the addresses "
+                        + command.getJoin().getGroupsList().stream()
+                                .map(group -> group.getAddressesList().stream()
+                                        .map(address -> FieldText.of(ByteString.copyFromUtf8(address)))
+                                        .toList())
+                                .toList()
+                : "";
     }
 
     private void expectRefused(String description, ConfigReply reply, int bucketsOfReceiver) {

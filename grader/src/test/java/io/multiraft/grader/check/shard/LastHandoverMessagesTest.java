@@ -20,7 +20,7 @@ class LastHandoverMessagesTest {
     private static final Address NEW_OWNER = new Address("g1-1");
 
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
-    private final LastHandoverMessages lastMessages = new LastHandoverMessages();
+    private final LastHandoverMessages lastMessages = new LastHandoverMessages(simulation);
 
     private static BucketState waitingFor(int bucket) {
         return BucketState.newBuilder()
@@ -52,7 +52,7 @@ class LastHandoverMessagesTest {
                 .isEqualTo("g1-1 last asked g2-1 at 0.000 s, but no reply has arrived");
         simulation.runUntil(1_000_000);
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the last reply was NOT_YET");
+                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
         assertThat(lastMessages.explainDelay(waitingFor(5)))
                 .isEqualTo(
                         "nobody has asked group 2 for the data of this handover, and that group has not sent the data on its own");

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks when the stored result of a lower lab is used again. */
-class LowerLabResultsTest {
+/** Checks when the stored result of an earlier lab is used again. */
+class EarlierLabResultsTest {
     @TempDir
     private Path home;
 
@@ -30,8 +30,8 @@ class LowerLabResultsTest {
     private boolean triggersGrading(long seed, boolean isIsolated) {
         AtomicBoolean isGraded = new AtomicBoolean();
         LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {});
-        RunSeeds seeds = Grading.lowerLabSeeds(RunSeeds.from(seed));
-        LowerLabResults results = new LowerLabResults(compiler, seeds, isIsolated, (lab, choice) -> {
+        RunSeeds seeds = Grading.earlierLabSeeds(RunSeeds.from(seed));
+        EarlierLabResults results = new EarlierLabResults(compiler, seeds, isIsolated, (lab, choice) -> {
             isGraded.set(true);
             return new GradeReport(0, 0, 0, Map.of(), List.of(), List.of());
         });

@@ -10,7 +10,7 @@ import io.multiraft.grader.timeline.Timeline.Lane;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class KeyEventsTest {
+class ExplainingEventsTest {
     private static final List<Lane> LANES = List.of(new Lane("n1", "", "server"));
 
     private static Event event(String mark) {
@@ -25,7 +25,7 @@ class KeyEventsTest {
     void theLastSnapshotIsAKeyEventIfTheMessageMentionsASnapshot() {
         List<Event> events =
                 List.of(event("snapshot"), event("snapshot"), event("apply"), event("apply"), event("apply"));
-        KeyEvents keyEvents = new KeyEvents(LANES, events, new ClientOperations());
+        ExplainingEvents keyEvents = new ExplainingEvents(LANES, events, new ClientOperations());
         Violation withSnapshot =
                 new Violation(Property.EXACTLY_ONCE, "n1 has installed a snapshot, and then appended twice.");
         assertThat(keyEvents.find(withSnapshot, 4)).contains(1).doesNotContain(0);

@@ -13,40 +13,42 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every patch of the repository applies to the current reference and has a complete header. */
-class ShippedPatchesTest {
+/** Checks that every mutant and variant is a valid patch for the current reference solution, with a complete header. */
+class MutantAndVariantPatchesTest {
     private static final Path PATCHES = PatchFixture.home().resolve("grader/src/test");
 
     private final PatchedReference reference = new PatchedReference(PatchFixture.home());
     private final Set<String> steps =
             new TestCatalogue().all().stream().map(TestCase::step).collect(Collectors.toSet());
 
-    private static List<Entry> all(String kind) {
-        return new PatchRepository(PATCHES.resolve(kind)).select(List.of("all"));
+    private static List<Entry> patchesIn(String folder) {
+        return new PatchRepository(PATCHES.resolve(folder)).select(List.of("all"));
     }
 
     @Test
-    void mutantsApplyAndHaveACompleteHeader() throws Exception {
+    void everyMutantIsAValidPatchWithACompleteHeader() throws Exception {
         Set<Object> distinctMutants = new HashSet<>();
-        for (Entry entry : all("mutants")) {
+        for (Entry entry : patchesIn("mutants")) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
-            assertThat(patch.source()).as(entry.id()).isNotEmpty();
+            assertThat(patch.source())
+                    .as(entry.id() + " must cite a paper, a handout or a bug report in the header field 'source'")
+                    .isNotEmpty();
             assertThat(steps).as(entry.id()).contains(patch.step());
             assertThat(distinctMutants.add(reference.changedFiles(patch, entry.lab())))
-                    .as(entry.id() + " differs from all other mutants")
+                    .as(entry.id() + " must differ from all other mutants")
                     .isTrue();
         }
-        assertThat(all("mutants")).hasSizeGreaterThan(200);
+        assertThat(patchesIn("mutants")).hasSizeGreaterThan(200);
     }
 
     @Test
-    void variantsApplyAndHaveACompleteHeader() throws Exception {
-        for (Entry entry : all("variants")) {
+    void everyVariantIsAValidPatchWithACompleteHeader() throws Exception {
+        for (Entry entry : patchesIn("variants")) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
             assertThat(patch.description()).as(entry.id()).isNotEmpty();
             assertThat(steps).as(entry.id()).contains(patch.step());
-            reference.changedFiles(patch, entry.lab());
+            reference.changedFiles(patch, entry.lab()); // throws if the patch cannot be applied
         }
-        assertThat(all("variants")).hasSizeGreaterThanOrEqualTo(35);
+        assertThat(patchesIn("variants")).hasSizeGreaterThanOrEqualTo(35);
     }
 }

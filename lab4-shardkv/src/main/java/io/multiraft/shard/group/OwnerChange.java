@@ -6,19 +6,19 @@ import io.multiraft.node.Address;
 import java.util.List;
 
 /**
- * The owners of a bucket in two successive configurations. They can be the same group.
+ * The old and the new owner of a bucket in two successive configurations. If the bucket stays, both are the same.
  *
  * @param version version of the newer configuration
  * @param from gid of the owner in the older configuration; {@link Config#UNASSIGNED} if there was none
  * @param fromAddresses addresses of the servers of group {@code from}
  * @param to gid of the owner in the newer configuration; {@link Config#UNASSIGNED} if there is none
  */
-public record BucketOwners(long version, long from, List<Address> fromAddresses, long to) {
+public record OwnerChange(long version, long from, List<Address> fromAddresses, long to) {
 
     /** Compares the owners of {@code bucket} in the successive configurations {@code previous} and {@code next}. */
-    public static BucketOwners of(int bucket, Config previous, Config next) {
+    public static OwnerChange of(int bucket, Config previous, Config next) {
         long from = previous.buckets().get(bucket);
-        return new BucketOwners(
+        return new OwnerChange(
                 next.version(),
                 from,
                 previous.groups().getOrDefault(from, List.of()),

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * servers, terms and log entries. The events that involve these are the key events. If the violation is that something
  * has not happened ({@link Property#LIVENESS}), the key events are those in which each server last made progress.
  */
-final class KeyEvents {
+final class ExplainingEvents {
     private static final Pattern TERM = Pattern.compile("\\bterms? (\\d+)");
     private static final Pattern ENTRY = Pattern.compile("\\b(?:index|indices|entry|entries|up to) (\\d+)");
 
@@ -71,7 +71,7 @@ final class KeyEvents {
     private final List<Event> events;
     private final ClientOperations operations;
 
-    KeyEvents(List<Lane> lanes, List<Event> events, ClientOperations operations) {
+    ExplainingEvents(List<Lane> lanes, List<Event> events, ClientOperations operations) {
         this.lanes = lanes;
         this.events = events;
         this.operations = operations;

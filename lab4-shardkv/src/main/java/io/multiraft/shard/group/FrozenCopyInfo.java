@@ -10,7 +10,7 @@ import io.multiraft.config.Config;
  * @param version version of the configuration with which the group lost the bucket
  * @param nextGid gid of the new owner; {@link Config#UNASSIGNED} if no group has owned the bucket since
  */
-public record FrozenCopy(long version, long nextGid) {
+public record FrozenCopyInfo(long version, long nextGid) {
 
     /** Whether the copy has the latest data: no group has owned the bucket since this group lost it. */
     public boolean isUpToDate() {

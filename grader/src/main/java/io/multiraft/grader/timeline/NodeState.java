@@ -32,7 +32,7 @@ import java.util.TreeMap;
  * What is known about the state of a server: what it says itself ({@code status()}), and what its messages reveal.
  * This class also describes in words how each event changes that state.
  */
-final class ServerState {
+final class NodeState {
     private static final long NO_ID = -1;
     private static final NodeEvent STATUS_TASK = new NodeEvent.Task(NO_ID, RaftStatusTask.NAME, ByteString.EMPTY);
     private static final NodeEvent SHARD_STATUS_REQUEST = new NodeEvent.Request(
@@ -56,7 +56,7 @@ final class ServerState {
     private String votedFor;
     private long voteTerm;
 
-    ServerState(SimNode node) {
+    NodeState(SimNode node) {
         this.node = node;
     }
 

@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  * Describes stored records. Every implementation has its own format, so the format is guessed from the bytes: text,
  * numbers of eight bytes, and log entries.
  */
-final class StoredText {
+final class StorageDescription {
     private static final int MAX_LINES = 40;
 
     private static final int MAX_RECORDS_IN_SUMMARY = 4;
 
-    private StoredText() {}
+    private StorageDescription() {}
 
     static List<String> of(Durability durability, WriteBatch batch) {
         List<String> lines = new ArrayList<>();
