@@ -414,16 +414,15 @@ final class ClientJudge implements Observer {
     }
 
     /** 2B 18 and 19: compares a result with the replies that the client had received. */
-    void judgeResult(ClientCommand command, long nowMicros) {
+    void judgeResult(ClientCommand command) {
         KvResult result = command.result().orElseThrow();
         if (result instanceof KvResult.GaveUp gaveUp) {
             boolean isRetryUseless = command.attempts().stream()
                     .anyMatch(attempt -> attempt.reply()
                             .filter(reply -> reactionTo(attempt, reply) == Reaction.GIVE_UP)
                             .isPresent());
-            long waited = nowMicros - command.submittedMicros();
             Violation.unless(
-                    isRetryUseless || waited >= deadline - DEADLINE_TOLERANCE,
+                    isRetryUseless || command.latencyMicros() >= deadline - DEADLINE_TOLERANCE,
                     Property.LIVENESS,
                     () -> "c1 gives up " + command.name() + " after " + command.latencyMicros() / MILLI
                             + " ms, but the deadline is " + deadline / MILLI + " ms. The reason that c1 gives is \""
@@ -432,10 +431,9 @@ final class ClientJudge implements Observer {
                     !gaveUp.reason().isBlank(),
                     Property.LIVENESS,
                     () -> "c1 gives up " + command.name() + " without a reason");
-            // an attempt that began before the bucket lost its group must have time to end, with a backoff on either
-            // side
-            long sinceMicros =
-                    command.attempts().isEmpty() ? command.submittedMicros() : nowMicros - 3 * attemptTimeout;
+            // an attempt that began while the bucket had a group needs time to end, plus two backoffs
+            long sinceMicros = command.submittedMicros()
+                    + (command.attempts().isEmpty() ? 0 : command.latencyMicros() - 3 * attemptTimeout);
             String required = cluster.requiredReason(command.command(), sinceMicros);
             Violation.unless(
                     isRetryUseless || gaveUp.reason().contains(required),

@@ -232,7 +232,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     private void advanceAndCheck(long micros) {
         simulation.runUntil(simulation.nowMicros() + micros);
         judge.checkProgress();
-        completed.forEach(command -> judge.judgeResult(command, simulation.nowMicros()));
+        completed.forEach(judge::judgeResult);
         completed.clear();
     }
 
@@ -281,7 +281,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
                 + (reply.getValue().isEmpty()
                         ? ""
                         : " with the value " + reply.getValue().toStringUtf8())
-                + (reply.getLeaderHint().isEmpty() ? "" : " with the hint " + reply.getLeaderHint());
+                + (reply.getLeaderHint().isEmpty() ? "" : " with " + reply.getLeaderHint() + " as the leader");
     }
 
     private KvReply newReply(Message request, ScriptedStep<Kind> step) {
