@@ -159,7 +159,7 @@ final class NeighbourGroup {
                         item(Keys.ofLong(client), new ScriptedState.Session(sequence, ByteString.EMPTY).encode())));
         int recordCount = data.records().size();
         int from = cursor.isEmpty() ? 0 : (int) Keys.toLong(cursor, 0);
-        int to = Math.min(items.size(), from + maxItems);
+        int to = from + Math.min(maxItems, items.size() - from);
         boolean done = to == items.size();
         return Chunk.newBuilder()
                 .setBucket(handover.bucket())

@@ -124,7 +124,8 @@ final class ShardJudge implements Observer {
     /** The complete data of the buckets of which neighbours have sent chunks. */
     private final Map<Handover, BucketData> sentBuckets = new HashMap<>();
 
-    private final Set<Handover> requestedDeletions = new HashSet<>();
+    /** The handovers for which a Delete request has arrived, each with the commit index at the first request. */
+    private final Map<Handover, Long> requestedDeletions = new HashMap<>();
 
     ShardJudge(ShardTestProfile profile, GroupUnderTest group, List<Config> history, ToIntFunction<String> bucketOf) {
         this.profile = profile;
@@ -493,7 +494,9 @@ final class ShardJudge implements Observer {
             requestsWithoutReply.add(message);
             arrivals.put(message, new Arrival(receiver.get().replica().appliedIndex(), acknowledgedIndex));
             if (message.methodName().equals("Delete")) {
-                requestedDeletions.add(handover(message.parse(DeleteRequest.parser())));
+                requestedDeletions.putIfAbsent(
+                        handover(message.parse(DeleteRequest.parser())),
+                        group.log().commitIndex());
             }
         } else if (message.methodName().equals("Pull")) {
             PullReply reply = message.parse(PullReply.parser());
@@ -646,7 +649,7 @@ final class ShardJudge implements Observer {
         } else {
             Violation.unless(
                     ShardSpecification.replyToPull(state, handover) == TransferError.GONE
-                            || requestedDeletions.contains(handover)
+                            || requestedDeletions.containsKey(handover)
                             || isReplaced(state, handover),
                     Property.HANDOVER,
                     () -> facts + ", but the group must keep the frozen copy until the new owner has all data");
@@ -682,15 +685,25 @@ final class ShardJudge implements Observer {
         });
     }
 
-    private static void checkDeleteReply(Server server, Message message, GroupModel state) {
+    private void checkDeleteReply(Server server, Message message, GroupModel state) {
         Handover handover = handover(message.request().parse(DeleteRequest.parser()));
+        if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
+            return;
+        }
         Violation.unless(
-                message.parse(DeleteReply.parser()).getError() != TransferError.OK
-                        || ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
+                ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
                 Property.SIZE_BUDGET,
                 () -> server.address() + " replies OK to a Delete for bucket " + handover.bucket() + " and version "
                         + handover.version() + ", but it has adopted only version " + state.version()
                         + ". So it does not know whether the group has a frozen copy");
+        Violation.unless(
+                ShardSpecification.replyToPull(state, handover) == TransferError.GONE
+                        || isReplaced(state, handover)
+                        || group.log().commitIndex() > requestedDeletions.get(handover),
+                Property.SIZE_BUDGET,
+                () -> server.address() + " replies OK to a Delete for bucket " + handover.bucket() + " and version "
+                        + handover.version() + ", but the frozen copy still exists: the group has committed no entry"
+                        + " since the first Delete request for this copy arrived");
     }
 
     private void checkDeleteRequest(Server server, Handover handover) {

@@ -63,6 +63,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** Position in {@link #WAITS} of a wait that is long enough for a leader to repeat a request without a reply. */
     static final int RETRY_WAIT_INDEX = 6;
 
+    /** Position in {@link #WAITS} of a wait that is long enough for a proposal to time out. */
+    static final int TIMEOUT_WAIT_INDEX = 7;
+
     /** How soon all groups must serve all of their buckets after the last fault. */
     private static final long SETTLE_TIMEOUT = 15 * SECOND;
 
@@ -723,9 +726,21 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 .forEach(sent -> repeat(sent, server));
         if (step.amount() % 2 == 0) {
             waitFor(WAITS[POLL_WAIT_INDEX]);
+            neighbours.forEach(neighbour -> replyToOutdatedPulls(neighbour, server));
         }
         record(server.address() + " applies all missing entries.");
         group.setLagging(server, false);
+        run(2 * MILLI);
+    }
+
+    /** A lagging leader may pull a bucket that its group has already received. The whole bucket fits into one chunk. */
+    private void replyToOutdatedPulls(NeighbourGroup neighbour, Server leader) {
+        List<Message> pulls = neighbour.requests().stream()
+                .filter(request -> request.from().equals(leader.address())
+                        && request.methodName().equals("Pull"))
+                .toList();
+        neighbour.requests().removeAll(pulls);
+        pulls.forEach(request -> reply(neighbour, request, Integer.MAX_VALUE, false));
         run(2 * MILLI);
     }
 
@@ -770,7 +785,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** Lets all groups receive their buckets, and then moves everything away from the group under test. */
     private void examine() {
         isAfterLastStep = true;
-        record("Now the test checks whether all groups receive their buckets.");
+        record(
+                "Now the test checks whether all groups receive their buckets. All servers of group 1 apply the log, and "
+                        + group.leader().address() + " becomes the leader of a new term.");
         group.servers().forEach(server -> group.setLagging(server, false));
         group.delayCommits(false);
         group.changeLeader(group.leader(), group.log().lastIndex(), true);

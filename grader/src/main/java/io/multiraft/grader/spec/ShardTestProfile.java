@@ -52,6 +52,7 @@ public enum ShardTestProfile {
     private static final int MOVE_PERMILLE = 150;
     private static final int ROUND_TRIP_PERMILLE = 30;
     private static final int LAGGING_LEADER_PERMILLE = 200;
+    private static final int LOST_DELETION_PERMILLE = 150;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
     private final List<ShardStep> kinds;
@@ -139,6 +140,10 @@ public enum ShardTestProfile {
         }
         if (hasDeletion() && random.chancePermille(LAGGING_LEADER_PERMILLE)) {
             addMovesWhileNextLeaderLags(steps, random);
+        } else if (hasDeletion() && random.chancePermille(LOST_DELETION_PERMILLE)) {
+            addLostDeletion(steps, random);
+        } else if (this == MIGRATION && random.chancePermille(LAGGING_LEADER_PERMILLE)) {
+            addSecondGainWhileNextLeaderLags(steps, random);
         }
         return steps;
     }
@@ -242,6 +247,50 @@ public enum ShardTestProfile {
         addTransfers(steps, random);
         addGainAndLoss(steps, random, bucket);
         draw(steps, random, ShardStep.ELECT_LAGGING_SERVER);
+    }
+
+    /**
+     * Group 1 receives a bucket from group 2, hands it over to group 3, and gains it again. A server lags from the
+     * first transfer on. When it becomes the leader, it pulls the outdated copy from group 2 once more.
+     */
+    private void addSecondGainWhileNextLeaderLags(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+        int bucket = random.nextInt(CHOICES);
+        addJoins(steps, random);
+        steps.add(moveBucket(1, bucket));
+        addTransfers(steps, random);
+        steps.add(moveBucket(0, bucket));
+        steps.add(waitForConfigPoll());
+        draw(steps, random, ShardStep.TOGGLE_LAG);
+        addTransfers(steps, random);
+        draw(steps, random, bucket, ShardStep.COMMAND, ShardStep.COMMAND);
+        steps.add(moveBucket(2, bucket));
+        addTransfers(steps, random);
+        steps.add(moveBucket(0, bucket));
+        steps.add(waitForConfigPoll());
+        steps.add(new ScriptedStep<>(ShardStep.ELECT_LAGGING_SERVER, 0, 0, 0));
+    }
+
+    /**
+     * Group 2 receives a bucket and requests its deletion. The command of group 1 times out without being committed,
+     * and the next leader does not have it.
+     */
+    private void addLostDeletion(List<ScriptedStep<ShardStep>> steps, SimRandom random) {
+        int bucket = random.nextInt(CHOICES);
+        addJoins(steps, random);
+        steps.add(moveBucket(0, bucket));
+        addTransfers(steps, random);
+        draw(steps, random, bucket, ShardStep.COMMAND);
+        steps.add(moveBucket(1, bucket));
+        steps.add(waitForConfigPoll());
+        steps.add(new ScriptedStep<>(ShardStep.ADVANCE_NEIGHBOUR, 0, 0, 2));
+        steps.add(new ScriptedStep<>(ShardStep.PULL, 0, 0, 5));
+        steps.add(new ScriptedStep<>(ShardStep.PULL, 0, 0, 5));
+        draw(steps, random, ShardStep.TOGGLE_COMMIT_DELAY);
+        for (int server = 0; server < 3; server++) {
+            steps.add(new ScriptedStep<>(ShardStep.DELETE, 0, server, 1));
+        }
+        steps.add(new ScriptedStep<>(ShardStep.WAIT, 0, 0, ShardModelTest.TIMEOUT_WAIT_INDEX));
+        steps.add(new ScriptedStep<>(ShardStep.CHANGE_LEADER, random.nextInt(CHOICES), 1, 0));
     }
 
     /** Group 1 receives a bucket, executes a command on it, and freezes it for one of the neighbours. */

@@ -10,6 +10,7 @@ import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.harness.ResultText;
@@ -18,6 +19,7 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvReply;
@@ -52,11 +54,17 @@ public final class ShardCluster extends SystemUnderTest {
     /** Within this time, previous owners must have deleted the data of buckets that they have handed over. */
     private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(20);
 
+    private static final int LARGE_VALUE_BYTES = 8_000;
+
+    /** What a server may store in addition to large values: configurations, sessions and small values. */
+    private static final int MAX_METADATA_BYTES = 8_000;
+
     private final SimulatedShardSystem system;
     private final Map<Long, ServerGroup> groups = new TreeMap<>();
     private final ServerGroup configServers;
     private final KvHistoryChecker historyChecker = new KvHistoryChecker();
     private final GarbageChecker garbageChecker;
+    private boolean areBucketsFilled;
     private final Map<String, String> expectedValues = new TreeMap<>();
     private final List<Message> sentRequests = new ArrayList<>();
     private int clientCount;
@@ -241,9 +249,32 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Writes a unique value to {@code key}, with {@code paddingBytes} more bytes at its end. */
     public void write(StoreClient client, String key, int paddingBytes) {
-        String value = uniqueValue(key) + "-".repeat(paddingBytes);
+        String value = uniqueValue(key) + randomLetters(paddingBytes);
         client.put(key, value);
         expectedValues.put(key, value);
+    }
+
+    /** Text that a server cannot compress much. */
+    private String randomLetters(int length) {
+        SimRandom random = SimRandom.of(valueCount);
+        char[] letters = new char[length];
+        for (int i = 0; i < length; i++) {
+            letters[i] = (char) ((random.nextBoolean() ? 'a' : 'A') + random.nextInt(26));
+        }
+        return new String(letters);
+    }
+
+    /**
+     * Writes a large value to each bucket. {@link #expectHandedOverDataDeleted} then also checks the size of the
+     * storage, which reveals old copies however a server encodes them.
+     */
+    public void fillAllBuckets(StoreClient client) {
+        for (int bucket = 0; bucket < system.nBuckets(); bucket++) {
+            // never read, because a session may keep the reply to a read
+            String key = keysOf(bucket).skip(1).findFirst().orElseThrow();
+            client.put(key, uniqueValue(key) + randomLetters(LARGE_VALUE_BYTES));
+        }
+        areBucketsFilled = true;
     }
 
     /** Appends a unique value to {@code key}. */
@@ -356,12 +387,41 @@ public final class ShardCluster extends SystemUnderTest {
                 Property.SIZE_BUDGET,
                 () -> "A previous owner must delete a bucket within " + DELETION_TIMEOUT.toSeconds()
                         + " s after the handover, because " + why + ", but " + garbage.orElse(""));
+        // some faults affect only Delete requests, so other requests must not take their place
+        expect(
+                !areBucketsFilled
+                        || countRequests(message -> message.methodName().equals("Delete")) > 0,
+                Property.PROTOCOL,
+                "A new owner must send a Delete request when it has received a bucket, but no server has sent one");
     }
 
     private Optional<String> findGarbage() {
-        return garbageChecker.findGarbage(
-                groups.keySet(),
-                gid -> groups.get(gid).members.stream().map(simulation::node).toList());
+        return garbageChecker
+                .findGarbage(
+                        groups.keySet(),
+                        gid -> groups.get(gid).members.stream()
+                                .map(simulation::node)
+                                .toList())
+                .or(this::findOversizedStorage);
+    }
+
+    private Optional<String> findOversizedStorage() {
+        if (!areBucketsFilled) {
+            return Optional.empty();
+        }
+        for (Map.Entry<Long, ServerGroup> group : groups.entrySet()) {
+            int buckets = bucketsOf(group.getKey()).size();
+            long limit = 4L * buckets * LARGE_VALUE_BYTES / 3 + MAX_METADATA_BYTES;
+            for (Address server : group.getValue().members) {
+                long stored = simulation.node(server).currentImage().sizeBytes("data");
+                if (stored > limit) {
+                    return Optional.of(server + " stores " + stored + " bytes of data. Its group owns "
+                            + Quantity.of(buckets, "bucket") + " of about " + LARGE_VALUE_BYTES
+                            + " bytes each, so the limit is " + limit + " bytes");
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Size of the {@code data} keyspaces of all groups together, in bytes. */

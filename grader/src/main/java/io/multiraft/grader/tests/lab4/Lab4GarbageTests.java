@@ -101,6 +101,7 @@ final class Lab4GarbageTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
+        cluster.fillAllBuckets(client);
         delayDeletes(cluster, 4_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2);
         cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
@@ -131,6 +132,7 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
+        cluster.fillAllBuckets(client);
         boolean onlyDuplicatesAreLate = trial.random().nextBoolean();
         for (int round = 0; round < 3; round++) {
             if (onlyDuplicatesAreLate) {
@@ -171,6 +173,7 @@ final class Lab4GarbageTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
+        cluster.fillAllBuckets(client);
         delayDeletes(cluster, 3_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2, 3);
         cluster.leave(1);
@@ -209,6 +212,7 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
+        cluster.fillAllBuckets(client);
         long[] delaysMicros = {0, 200, 800, 1_500, 3_000};
         for (int round = 0; round < 4; round++) {
             String event =
