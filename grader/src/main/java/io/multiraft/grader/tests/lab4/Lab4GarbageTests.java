@@ -132,7 +132,7 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        cluster.fillAllBuckets(client);
+        // no large values here: with this many moves, the servers would read more than isolated grading allows
         boolean onlyDuplicatesAreLate = trial.random().nextBoolean();
         for (int round = 0; round < 3; round++) {
             if (onlyDuplicatesAreLate) {
@@ -212,7 +212,7 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        cluster.fillAllBuckets(client);
+        // no large values here: over all runs, the servers would read too much for isolated grading
         long[] delaysMicros = {0, 200, 800, 1_500, 3_000};
         for (int round = 0; round < 4; round++) {
             String event =
