@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -25,7 +24,6 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,6 +71,8 @@ final class BoundaryTypes {
     static final List<BoundaryMethod> METHODS =
             findMethods().stream().map(BoundaryMethod::of).toList();
 
+    private static final Map<Method, Integer> METHOD_NUMBERS =
+            numbers(METHODS.stream().map(BoundaryMethod::method).toList());
     private static final Map<Class<?>, Integer> TYPE_NUMBERS = numbers(TYPES);
     private static final Map<String, Integer> PROCEDURE_NUMBERS =
             numbers(PROCEDURES.stream().map(MethodDescriptor::getFullMethodName).toList());
@@ -87,12 +87,6 @@ final class BoundaryTypes {
         }
     };
 
-    /**
-     * The numbers of the methods that have been called so far. A proxy always passes the same {@code Method} objects,
-     * and comparing them by identity is fast. The map is replaced, never changed, so that threads can share it.
-     */
-    private static volatile IdentityHashMap<Method, Integer> methodNumbers = new IdentityHashMap<>();
-
     private BoundaryTypes() {}
 
     private static <T> Map<T, Integer> numbers(List<T> elements) {
@@ -103,14 +97,7 @@ final class BoundaryTypes {
 
     /** The position of {@code method} in {@link #METHODS}; -1 if it cannot be called from the other side. */
     static int numberOf(Method method) {
-        Integer number = methodNumbers.get(method);
-        if (number == null) {
-            number = Iterables.indexOf(METHODS, each -> each.method().equals(method));
-            IdentityHashMap<Method, Integer> extended = new IdentityHashMap<>(methodNumbers);
-            extended.put(method, number);
-            methodNumbers = extended;
-        }
-        return number;
+        return METHOD_NUMBERS.getOrDefault(method, -1);
     }
 
     /** The position of {@code type} in {@link #TYPES}. */

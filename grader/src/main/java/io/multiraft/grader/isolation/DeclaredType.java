@@ -6,6 +6,7 @@ import com.google.common.reflect.TypeToken;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,23 +19,16 @@ import java.util.stream.Stream;
 final class DeclaredType {
     private final String name;
     private final Class<?> raw;
-
-    /** The types of the elements if this is an optional, a collection or a map; otherwise empty. */
-    private final DeclaredType[] arguments;
-
-    /** The class of a value that has passed the check. Comparing classes is faster than checking for an interface. */
-    private Class<?> knownSubclass;
+    private final List<DeclaredType> arguments;
 
     DeclaredType(Type type) {
         name = type.getTypeName();
         raw = Primitives.wrap(TypeToken.of(type).getRawType());
-        boolean hasElements =
-                raw == Optional.class || Iterable.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw);
-        arguments = hasElements && type instanceof ParameterizedType parameterized
+        arguments = type instanceof ParameterizedType parameterized
                 ? Stream.of(parameterized.getActualTypeArguments())
                         .map(DeclaredType::new)
-                        .toArray(DeclaredType[]::new)
-                : new DeclaredType[0];
+                        .toList()
+                : List.of();
     }
 
     /** The erasure of this type; for a primitive type, its wrapper class. */
@@ -43,24 +37,18 @@ final class DeclaredType {
     }
 
     boolean allows(Object value) {
-        if (value == null) {
-            return raw == Void.class;
-        } else if (value.getClass() != knownSubclass) {
-            if (!raw.isInstance(value)) {
-                return false;
-            }
-            knownSubclass = value.getClass();
-        }
-        return arguments.length == 0 || allowsElements(value);
+        return value == null
+                ? raw == Void.class
+                : raw.isInstance(value) && (arguments.isEmpty() || allowsElements(value));
     }
 
     private boolean allowsElements(Object value) {
         if (value instanceof Optional<?> optional) {
-            return optional.isEmpty() || arguments[0].allows(optional.get());
+            return optional.isEmpty() || arguments.get(0).allows(optional.get());
         } else if (value instanceof Collection<?> elements) {
-            return arguments[0].allowsAll(elements);
+            return arguments.get(0).allowsAll(elements);
         } else if (value instanceof Map<?, ?> map) {
-            return arguments[0].allowsAll(map.keySet()) && arguments[1].allowsAll(map.values());
+            return arguments.get(0).allowsAll(map.keySet()) && arguments.get(1).allowsAll(map.values());
         }
         return true;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
-import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -9,17 +8,7 @@ import java.lang.reflect.Proxy;
 /** Stands for an object on the other side of the boundary, and passes calls on to it. */
 record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
-
-    /** The constructor of the proxy class for each type. Looking it up takes longer than calling it. */
-    private static final ClassValue<Constructor<?>> PROXY_CONSTRUCTORS = new ClassValue<>() {
-        @Override
-        protected Constructor<?> computeValue(Class<?> type) {
-            Class<?>[] interfaces = type.isInterface() ? new Class<?>[] {type} : new Class<?>[0];
-            Object example =
-                    Proxy.newProxyInstance(RemoteObject.class.getClassLoader(), interfaces, new RemoteObject(null, 0));
-            return example.getClass().getConstructors()[0];
-        }
-    };
+    private static final Class<?>[] NO_INTERFACES = {};
 
     /** The remote object that {@code object} is a proxy for; null if it is no such proxy. */
     static RemoteObject of(Object object) {
@@ -30,11 +19,8 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
 
     /** Returns a proxy for the remote object. It implements {@code type}, or no interface if that is {@code Object}. */
     Object as(Class<?> type) {
-        try {
-            return PROXY_CONSTRUCTORS.get(type).newInstance(this);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
+        return Proxy.newProxyInstance(
+                RemoteObject.class.getClassLoader(), type.isInterface() ? new Class<?>[] {type} : NO_INTERFACES, this);
     }
 
     @Override

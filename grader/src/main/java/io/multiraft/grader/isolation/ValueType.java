@@ -7,8 +7,9 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,6 +19,8 @@ abstract sealed class ValueType {
     /** All such types, in the order of {@link BoundaryTypes#TYPES}. */
     static final List<ValueType> ALL;
 
+    private static final Map<Class<?>, ValueType> BY_CLASS = new HashMap<>();
+
     static {
         List<Class<?>> types = BoundaryTypes.TYPES.stream()
                 .filter(type -> !type.isInterface() && type != Object.class)
@@ -25,6 +28,7 @@ abstract sealed class ValueType {
         ALL = IntStream.range(0, types.size())
                 .mapToObj(number -> create(number, types.get(number)))
                 .toList();
+        ALL.forEach(type -> BY_CLASS.put(type.type, type));
     }
 
     private final int number;
@@ -41,11 +45,9 @@ abstract sealed class ValueType {
                 : type.isEnum() ? new OfEnum(number, type) : new OfMessage(number, type);
     }
 
-    /** The type of the objects of a class; empty if they are not records, enums or messages of the framework. */
-    static Optional<ValueType> of(Class<?> objectClass) {
-        return ALL.stream()
-                .filter(each -> each.type.isAssignableFrom(objectClass))
-                .findFirst();
+    /** The type of {@code value}; null if it is not a record, enum or message of the framework. */
+    static ValueType of(Object value) {
+        return BY_CLASS.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
     }
 
     int number() {

@@ -48,29 +48,6 @@ final class Values {
 
     private static final int MAX_DEPTH = 12;
 
-    /**
-     * The tag for each class that is not a number or another plain value; {@code PRESENT} stands for all optionals, and
-     * {@code NEW_OBJECT} for all objects that are not copied. This is cached because {@code instanceof} with an
-     * interface is slow if the answer is no.
-     */
-    private static final ClassValue<Integer> COMPOSITE_TAGS = new ClassValue<>() {
-        @Override
-        protected Integer computeValue(Class<?> type) {
-            if (type == Optional.class) {
-                return PRESENT;
-            } else if (List.class.isAssignableFrom(type)) {
-                return LIST;
-            } else if (Set.class.isAssignableFrom(type)) {
-                return SET;
-            } else if (Map.class.isAssignableFrom(type)) {
-                return MAP;
-            }
-            return ValueType.of(type)
-                    .map(copied -> FIRST_TYPE + copied.number())
-                    .orElse(NEW_OBJECT);
-        }
-    };
-
     private Values() {}
 
     // ---- writing --------------------------------------------------------------------------------------------------
@@ -97,9 +74,6 @@ final class Values {
         } else if (value instanceof String text) {
             out.writeByte(TEXT);
             out.writeText(text);
-        } else if (value instanceof Double number) {
-            out.writeByte(DOUBLE);
-            out.writeNumber(Double.doubleToRawLongBits(number));
         } else if (value instanceof Duration duration) {
             out.writeByte(DURATION);
             out.writeSigned(duration.getSeconds());
@@ -113,32 +87,29 @@ final class Values {
     }
 
     private static void writeComposite(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
-        int tag = COMPOSITE_TAGS.get(value.getClass());
-        switch (tag) {
-            case NEW_OBJECT -> writeReference(out, side, value, declared);
-            case PRESENT -> {
-                Optional<?> optional = (Optional<?>) value;
-                out.writeByte(optional.isPresent() ? PRESENT : EMPTY);
-                optional.ifPresent(content -> write(out, side, content, Object.class));
-            }
-            case LIST -> {
-                out.writeByte(LIST);
-                writeElements(out, side, (List<?>) value);
-            }
-            case SET -> {
-                out.writeByte(SET);
-                writeElements(out, side, inOrder((Set<?>) value));
-            }
-            case MAP -> {
-                out.writeByte(MAP);
-                Map<?, ?> sorted = new TreeMap<>((Map<?, ?>) value);
-                writeElements(out, side, sorted.keySet());
-                writeElements(out, side, sorted.values());
-            }
-            default -> {
-                out.writeNumber(tag);
-                ValueType.ALL.get(tag - FIRST_TYPE).write(out, side, value);
-            }
+        ValueType type = ValueType.of(value);
+        if (type != null) {
+            out.writeNumber(FIRST_TYPE + type.number());
+            type.write(out, side, value);
+        } else if (value instanceof Optional<?> optional) {
+            out.writeByte(optional.isPresent() ? PRESENT : EMPTY);
+            optional.ifPresent(content -> write(out, side, content, Object.class));
+        } else if (value instanceof List<?> list) {
+            out.writeByte(LIST);
+            writeElements(out, side, list);
+        } else if (value instanceof Set<?> set) {
+            out.writeByte(SET);
+            writeElements(out, side, inOrder(set));
+        } else if (value instanceof Map<?, ?> map) {
+            out.writeByte(MAP);
+            Map<?, ?> sorted = new TreeMap<>(map);
+            writeElements(out, side, sorted.keySet());
+            writeElements(out, side, sorted.values());
+        } else if (value instanceof Double number) {
+            out.writeByte(DOUBLE);
+            out.writeNumber(Double.doubleToRawLongBits(number));
+        } else {
+            writeReference(out, side, value, declared);
         }
     }
 
@@ -228,24 +199,20 @@ final class Values {
         if (value == null || isPlain(value)) {
             return value;
         }
-        int tag = COMPOSITE_TAGS.get(value.getClass());
-        return switch (tag) {
-            case NEW_OBJECT -> passReference(value, declared, from, to, isWritten);
-            case PRESENT ->
-                ((Optional<?>) value).map(content -> passDirectly(content, Object.class, from, to, isWritten));
-            case LIST -> {
-                List<?> copy = new ArrayList<>((List<?>) value);
-                // the copy of an ArrayList can be modified, so that modifications by the other side are noticed
-                yield value instanceof ArrayList ? copy : Collections.unmodifiableList(copy);
-            }
-            case SET -> Collections.unmodifiableSet(new LinkedHashSet<>(inOrder((Set<?>) value)));
-            case MAP -> Collections.unmodifiableSortedMap(new TreeMap<>((Map<?, ?>) value));
-            default -> ValueType.ALL.get(tag - FIRST_TYPE).passDirectly(value, from, to, isWritten);
-        };
-    }
-
-    private static Object passReference(
-            Object value, Class<?> declared, Endpoint from, Endpoint to, boolean isWritten) {
+        ValueType type = ValueType.of(value);
+        if (type != null) {
+            return type.passDirectly(value, from, to, isWritten);
+        } else if (value instanceof Optional<?> optional) {
+            return optional.map(content -> passDirectly(content, Object.class, from, to, isWritten));
+        } else if (value instanceof ArrayList<?> list) {
+            return new ArrayList<>(list); // a copy, so that modifications by the other side are noticed
+        } else if (value instanceof List<?> list) {
+            return Collections.unmodifiableList(new ArrayList<>(list));
+        } else if (value instanceof Set<?> set) {
+            return Collections.unmodifiableSet(new LinkedHashSet<>(inOrder(set)));
+        } else if (value instanceof Map<?, ?> map) {
+            return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+        }
         int number = from.numberAtOtherSide(value);
         if (number >= 0) {
             return to.own(number);
