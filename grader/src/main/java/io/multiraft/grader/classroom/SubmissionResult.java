@@ -56,15 +56,15 @@ public record SubmissionResult(
         /** The grader itself failed. The next grading tries again. */
         ERROR("error in the grader");
 
-        private final String words;
+        private final String description;
 
-        Status(String words) {
-            this.words = words;
+        Status(String description) {
+            this.description = description;
         }
 
         /** The status in tables. */
         public String description() {
-            return words;
+            return description;
         }
 
         /** Name of the status in JSON. */

@@ -62,7 +62,7 @@ public final class Grading {
     private record Slice(Tally tally, long firstRun, long endRunExclusive) {}
 
     /** Total number of random runs that decide whether a student's earlier lab is correct enough to build on. */
-    private static final long LOWER_LAB_RUNS = 300;
+    private static final long EARLIER_LAB_RUNS = 300;
 
     private final Path home;
     private final ImplementationChoice requested;
@@ -129,7 +129,7 @@ public final class Grading {
 
     private GradeReport gradeQuickly(String lab, ImplementationChoice choice) {
         return new Grading(home, choice, earlierLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
-                .grade(new TestCatalogue().select(List.of(lab)), LOWER_LAB_RUNS, true);
+                .grade(new TestCatalogue().select(List.of(lab)), EARLIER_LAB_RUNS, true);
     }
 
     /**

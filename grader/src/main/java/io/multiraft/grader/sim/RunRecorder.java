@@ -41,5 +41,5 @@ public interface RunRecorder {
     default void onEnRoute(Message message, long arrivalMicros) {}
 
     /** A scripted peer receives a message. */
-    default void onReceivedByScriptedNode(Message message) {}
+    default void onReceivedByScriptedPeer(Message message) {}
 }

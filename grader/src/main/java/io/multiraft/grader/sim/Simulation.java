@@ -209,7 +209,7 @@ public final class Simulation {
         ScriptedPeer peer = scriptedPeers.isEmpty() ? null : scriptedPeers.get(message.to());
         if (peer != null) {
             if (recorder != null) {
-                recorder.onReceivedByScriptedNode(message);
+                recorder.onReceivedByScriptedPeer(message);
                 record(message.to(), "receives", text(message));
             }
             peer.receive(message);

@@ -445,13 +445,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** A server that starts an election too early rejects requests that the test expects it to accept. */
     private String describeUnexpectedElection() {
-        return lastVoteRequest
-                .filter(request -> request.parse(RequestVoteRequest.parser()).getTerm() > electionTerm)
-                .map(request -> String.format(
-                        Locale.ROOT,
-                        "Before that, at %.3f s, n1 started an election for term %d. If this was too early, check the election timer first. ",
-                        request.sentMicros() / 1e6,
-                        request.parse(RequestVoteRequest.parser()).getTerm()))
-                .orElse("");
+        if (lastVoteRequest.isEmpty()) {
+            return "";
+        }
+        Message request = lastVoteRequest.get();
+        long term = request.parse(RequestVoteRequest.parser()).getTerm();
+        if (term <= electionTerm) {
+            return "";
+        }
+        return String.format(
+                Locale.ROOT,
+                "Before that, at %.3f s, n1 started an election for term %d. If this was too early,"
+                        + " check the election timer first. ",
+                request.sentMicros() / 1e6,
+                term);
     }
 }

@@ -38,7 +38,7 @@ final class MessageList {
         arrivals.merge(message, micros, Math::max);
     }
 
-    /** The number of {@code message}; null if it was sent before the recording began. */
+    /** The index of {@code message}; null if it was sent before the recording began. */
     Integer indexOf(Message message) {
         return numbers.get(message);
     }

@@ -224,7 +224,7 @@ final class SimulationRecorder implements RunRecorder {
     }
 
     @Override
-    public void onReceivedByScriptedNode(Message message) {
+    public void onReceivedByScriptedPeer(Message message) {
         int lane = lane(message.to());
         recordHandledMessage(lane, message);
         if (message.isReply()) {

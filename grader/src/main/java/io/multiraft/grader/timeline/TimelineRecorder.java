@@ -84,9 +84,9 @@ public final class TimelineRecorder implements RunRecorder {
     }
 
     @Override
-    public void onReceivedByScriptedNode(Message message) {
+    public void onReceivedByScriptedPeer(Message message) {
         if (isComplete()) {
-            lastSimulation.onReceivedByScriptedNode(message);
+            lastSimulation.onReceivedByScriptedPeer(message);
         }
     }
 
