@@ -17,7 +17,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
      * Limit for the input of all servers in a test: twice what an honest submission gets in the test with the largest
      * commands.
      */
-    private static final long MAX_INPUT_BYTES = 250_000_000;
+    public static final long MAX_INPUT_BYTES = 250_000_000;
 
     private final MessageReader record;
     private final List<ReplayedIncarnation> incarnations = new ArrayList<>();
@@ -59,6 +59,11 @@ public final class ReplayedSubmission extends SubmissionProxy {
         return Optional.ofNullable(problem);
     }
 
+    /** Whether the servers have read more than {@link #MAX_INPUT_BYTES}, so that the replay has ended. */
+    public boolean isOverInputLimit() {
+        return inputBytes > MAX_INPUT_BYTES;
+    }
+
     /** All incarnations of servers so far, so that they can be repeated one by one. */
     public List<IncarnationRecord> incarnations() {
         return incarnations.stream().map(ReplayedIncarnation::toRecord).toList();
@@ -90,8 +95,8 @@ public final class ReplayedSubmission extends SubmissionProxy {
         @Override
         void onSent(byte[] buffer, int length) {
             inputBytes += length;
-            if (inputBytes > MAX_INPUT_BYTES) {
-                throw new InvalidRecordException("the servers read too much: more than " + MAX_INPUT_BYTES + " bytes");
+            if (isOverInputLimit()) {
+                throw new InvalidRecordException("the servers have read too much");
             }
             input.append(buffer, 0, length);
         }

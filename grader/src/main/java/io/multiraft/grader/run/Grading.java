@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
@@ -37,8 +38,10 @@ public final class Grading {
     /** JVM option for {@link #replay} that lets a debugger pause the code for any length of time. */
     public static final String NO_TIMEOUTS = Timeouts.NONE.jvmOption();
 
-    /** Maximum number of runs in one request to a worker. */
-    private static final long RUNS_PER_SLICE = 50;
+    /** Bounds for the number of runs in one request to a worker. The last slice of a test can be smaller. */
+    private static final long MIN_RUNS_PER_SLICE = 20;
+
+    private static final long MAX_RUNS_PER_SLICE = 50;
 
     /** With fewer runs than this, the optimising JIT compiler costs more time than it saves. */
     private static final long SHORT_GRADING_RUNS = 350;
@@ -215,8 +218,10 @@ public final class Grading {
             if (firstSliceEnd > 0) {
                 slices.add(new Slice(tally, 0, firstSliceEnd));
             }
-            for (long from = firstSliceEnd; from < runs; from += RUNS_PER_SLICE) {
-                slices.add(new Slice(tally, from, Math.min(runs, from + RUNS_PER_SLICE)));
+            // a test with few runs has long ones, and isolated grading limits the input of a slice
+            long runsPerSlice = Longs.constrainToRange(runs / 4, MIN_RUNS_PER_SLICE, MAX_RUNS_PER_SLICE);
+            for (long from = firstSliceEnd; from < runs; from += runsPerSlice) {
+                slices.add(new Slice(tally, from, Math.min(runs, from + runsPerSlice)));
             }
             runsPlanned += runs;
         }

@@ -68,8 +68,7 @@ final class IsolatedWorkers implements Workers {
         process.flush();
         ReplayedSubmission submission = new ReplayedSubmission(record::nextBlock);
         RunOutcome judged = judge(submission, request);
-        RunOutcome outcome =
-                scanResults.checkDeterminism(request.classes(), record.complete(judged, submission.problem()));
+        RunOutcome outcome = scanResults.checkDeterminism(request.classes(), record.complete(judged, submission));
         process.requestCompleted();
         if (record.isComplete()) {
             returnProcess(kind, process);
@@ -182,17 +181,24 @@ final class IsolatedWorkers implements Workers {
          * failure, but never a failure into a success.
          *
          * @param judged the outcome according to this process
-         * @param problem why the record does not fit the test; empty if it does
+         * @param submission what this process has replayed
          */
-        RunOutcome complete(RunOutcome judged, Optional<String> problem) {
+        RunOutcome complete(RunOutcome judged, ReplayedSubmission submission) {
             while (nextBlock().length > 0) {
                 // what the submission did after the end of the judged test does not matter
             }
             if (failure != null) {
                 return new RunOutcome.FailedOutsideRun(Property.CRASH, failure);
-            } else if (problem.isPresent()) {
+            } else if (submission.isOverInputLimit()) {
                 return new RunOutcome.FailedOutsideRun(
-                        Property.DETERMINISM, "the record of the test does not fit the test: " + problem.get());
+                        Property.SIZE_BUDGET,
+                        "the servers read more than " + ReplayedSubmission.MAX_INPUT_BYTES / 1_000_000
+                                + " MB of stored data and messages in this test, which is the limit of isolated grading");
+            } else if (submission.problem().isPresent()) {
+                return new RunOutcome.FailedOutsideRun(
+                        Property.DETERMINISM,
+                        "the record of the test does not fit the test: "
+                                + submission.problem().get());
             }
             return judged.hasPassed() && !claimed.hasPassed()
                     ? new RunOutcome.FailedOutsideRun(
