@@ -95,6 +95,17 @@ final class ConfigChanges {
         }
     }
 
+    /** Moves a bucket to a group other than its owner. This group joins first if necessary. */
+    void moveToAnotherGroup(int bucket) {
+        long owner = system.configs().ownerOf(bucket);
+        long gid = gids.stream().filter(each -> each != owner).findFirst().orElseThrow();
+        if (absentGids().contains(gid)) {
+            system.executeAndWait(ConfigCommands.joinWithoutRebalance(system.addresses(List.of(gid))));
+        }
+        system.executeAndWait(ConfigCommands.move(bucket, gid));
+        system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
+    }
+
     private List<Long> joinedGids() {
         return system.configs()
                 .latest()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -15,12 +17,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * A run of the sharded store, in which buckets may move between groups while there are faults. After the faults, each
- * bucket gets an owner if it has none, and the configuration does not change any more. Then all groups must receive
+ * bucket gets an owner if it has none, and the random changes of the configuration end. Then all groups must receive
  * their buckets.
  */
 public final class ShardRun extends StoreRun {
@@ -121,6 +124,10 @@ public final class ShardRun extends StoreRun {
     void awaitRecovery() {
         awaitWhileProgressing("the config servers have not completed a command", changes::isIdle);
         changes.assignAllBuckets();
+        awaitMigration();
+    }
+
+    private void awaitMigration() {
         awaitWhileProgressing("not every group reports the latest version with all its buckets SERVING", () -> {
             system.queryStatus();
             return system.isMigrationComplete();
@@ -162,16 +169,48 @@ public final class ShardRun extends StoreRun {
      */
     @Override
     void checkStorage() {
+        if (schedule.workload(CHECK_GARBAGE) != 0) {
+            awaitDeletion(() -> findGarbage().or(system.handoverOracle()::findMissingDelete));
+            checkThatStorageShrinks();
+        }
+    }
+
+    /** Moves a bucket with a large value, whose size reveals an old copy however a server encodes it. */
+    private void checkThatStorageShrinks() {
+        int bucket = Math.floorMod(schedule.seed(), system.nBuckets());
+        String padding = GarbageChecker.randomLetters(LARGE_VALUE_BYTES, schedule.seed());
+        executeAndWait(
+                writeCommand(Operation.PUT, keyIn(bucket), PUT_PREFIX + "0." + system.nBuckets() + ";", padding));
+        awaitAllApplied();
+        List<Address> servers =
+                system.groups().get(system.configs().ownerOf(bucket)).servers();
+        long bytesBefore = servers.stream().mapToLong(this::dataBytes).max().orElseThrow();
+        changes.moveToAnotherGroup(bucket);
+        awaitMigration();
+        awaitDeletion(() -> servers.stream()
+                .filter(server -> dataBytes(server) > bytesBefore - LARGE_VALUE_BYTES / 2)
+                .findFirst()
+                .map(server ->
+                        server + " still stores " + dataBytes(server) + " bytes of data. Its group has handed over"
+                                + " bucket " + bucket + ", which contains a value of more than " + LARGE_VALUE_BYTES
+                                + " bytes. Before this handover, no server of the group stored more than " + bytesBefore
+                                + " bytes."));
+    }
+
+    private long dataBytes(Address server) {
+        return simulation.node(server).currentImage().sizeBytes("data");
+    }
+
+    /** Waits until {@code findGarbage} finds nothing. */
+    private void awaitDeletion(Supplier<Optional<String>> findGarbage) {
         long deadline = simulation.nowMicros() + GARBAGE_TIMEOUT_MICROS;
-        Optional<String> garbage = schedule.workload(CHECK_GARBAGE) != 0 ? findGarbage() : Optional.empty();
-        while (garbage.isPresent()) {
+        for (Optional<String> garbage = findGarbage.get(); garbage.isPresent(); garbage = findGarbage.get()) {
             if (simulation.nowMicros() > deadline) {
                 throw new Violation(
                         Property.SIZE_BUDGET,
                         describeEndOfFaults() + ", and all owners have received their buckets, but " + garbage.get());
             }
             simulation.runUntil(simulation.nowMicros() + 5 * POLL_INTERVAL_MICROS);
-            garbage = findGarbage();
         }
     }
 

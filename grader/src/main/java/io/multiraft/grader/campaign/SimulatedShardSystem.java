@@ -14,6 +14,7 @@ import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.check.shard.BucketOracle;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
+import io.multiraft.grader.check.shard.HandoverOracle;
 import io.multiraft.grader.check.shard.KnownConfigs;
 import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
@@ -80,6 +81,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final TrackedKeys trackedKeys;
     private final WrittenRecords writtenRecords;
     private final BucketOracle bucketOracle;
+    private final HandoverOracle handoverOracle;
     private final ShardTriggerEvents triggerEvents;
     private final LastHandoverMessages lastHandoverMessages;
     private ClientNode<ConfigCommand, ConfigResult> admin;
@@ -103,8 +105,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
             group.servers().forEach(server -> gidByServer.put(server, gid));
         }
         bucketOracle = new BucketOracle(configs, trackedKeys, this::gidOf);
+        handoverOracle = new HandoverOracle(configs, this::gidOf);
         triggerEvents = new ShardTriggerEvents(simulation, gidByServer::containsKey);
         simulation.addObserver(bucketOracle);
+        simulation.addObserver(handoverOracle);
         simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
         simulation.addObserver(triggerEvents);
         lastHandoverMessages = new LastHandoverMessages(simulation);
@@ -250,6 +254,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return bucketOracle;
     }
 
+    /** The oracle that checks the messages of handovers. */
+    public HandoverOracle handoverOracle() {
+        return handoverOracle;
+    }
+
     /** Number of bucket chunks that new owners have received. */
     public long chunksReceived() {
         return triggerEvents.chunksReceived();
@@ -299,6 +308,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         calls.forEach(
                 (server, call) -> call.reply(StatusReply.parser()).ifPresent(reply -> statuses.put(server, reply)));
         statusClient.clearReplies();
+        servers()
+                .forEach(server ->
+                        status(server).ifPresent(status -> handoverOracle.checkServedBuckets(server, status)));
     }
 
     /** The reply of {@code server} to the latest {@link #queryStatus}, if it has replied. */

@@ -5,8 +5,10 @@ import com.google.protobuf.ByteString;
 import io.multiraft.kv.rpc.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The data of a bucket: its records and the sessions of its clients. Immutable. Keys and values can be any bytes; they
@@ -16,6 +18,8 @@ import java.util.TreeMap;
  */
 record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessions) {
     static final BucketData EMPTY = new BucketData(new TreeMap<>(), new TreeMap<>());
+
+    private static final int MAX_SHOWN_CHARACTERS = 200;
 
     BucketData {
         records = Collections.unmodifiableSortedMap(records);
@@ -28,6 +32,20 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
 
     static String textOf(ByteString bytes) {
         return bytes.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** A value as messages show it. */
+    static String abbreviate(String value) {
+        return value.length() <= MAX_SHOWN_CHARACTERS
+                ? value
+                : value.substring(0, 20) + "… (" + value.length() + " bytes)";
+    }
+
+    /** Records as messages show them. */
+    static String describe(Map<String, String> records) {
+        return records.entrySet().stream()
+                .map(record -> record.getKey() + "=" + abbreviate(record.getValue()))
+                .collect(Collectors.joining(", ", "{", "}"));
     }
 
     /** The data after a client's command. A Get changes only the session. */
@@ -55,7 +73,7 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
         public String toString() {
             return "command " + sequence + " of client " + clientId + ", " + operation + " "
                     + (key.isEmpty() ? "the empty key" : key)
-                    + (value.isEmpty() ? "" : " " + value);
+                    + (value.isEmpty() ? "" : " " + abbreviate(value));
         }
     }
 }

@@ -170,8 +170,9 @@ final class ShardJudge implements Observer {
                 copy.records().equals(received.records()),
                 Property.HANDOVER,
                 () -> "Group 1 lost bucket " + handover.bucket() + " with version " + handover.version()
-                        + ". At that time, the bucket had to contain " + copy.records() + ", but the chunks contain "
-                        + received.records());
+                        + ". At that time, the bucket had to contain " + BucketData.describe(copy.records())
+                        + ", but the chunks contain "
+                        + BucketData.describe(received.records()));
         Violation.unless(
                 copy.sessions().equals(received.sessions()),
                 Property.EXACTLY_ONCE,
@@ -407,8 +408,9 @@ final class ShardJudge implements Observer {
                 data.records().equals(execution.before()),
                 before.version() <= 1 ? Property.LINEARIZABILITY : Property.HANDOVER,
                 () -> server.address() + " executes " + execution.command().getOperation() + " " + key + " in bucket "
-                        + bucket + ". Before this command, the bucket must contain " + data.records()
-                        + ", but it contains " + execution.before());
+                        + bucket + ". Before this command, the bucket must contain "
+                        + BucketData.describe(data.records())
+                        + ", but it contains " + BucketData.describe(execution.before()));
         Optional<ClientRequest> client = entry.client().filter(each -> each.sequence() != 0);
         if (client.isEmpty() || !execution.isRecorded()) {
             return before;
@@ -670,8 +672,9 @@ final class ShardJudge implements Observer {
             Violation.unless(
                     value.equals(copy.records().get(key)),
                     Property.HANDOVER,
-                    () -> facts + ". The chunk contains " + key + "=" + value
-                            + ", but when the group lost the bucket, the bucket had to contain " + copy.records());
+                    () -> facts + ". The chunk contains " + key + "=" + BucketData.abbreviate(value)
+                            + ", but when the group lost the bucket, the bucket had to contain "
+                            + BucketData.describe(copy.records()));
         });
         chunk.getSessionsList().forEach(session -> {
             long client = Keys.toLong(session.getKey(), 0);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.config.Config;
@@ -8,6 +10,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
+import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -88,9 +91,6 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
 
     /** A leader may miss OK replies, so it may repeat a Delete request if at most this many were sent. */
     private static final int MAX_CONFIRMATIONS = 2;
-
-    /** How many bytes a server may store when its group has lost all buckets. */
-    private static final long MAX_EMPTY_GROUP_BYTES = 4_000;
 
     private static final int[] CHUNK_BYTES = {1, 40, 40, 400};
     private static final int KEYS_PER_BUCKET = 3;
@@ -804,6 +804,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             moveEverythingToGroupUnderTest();
             awaitSettled();
             useAllBuckets();
+            if (profile.hasDeletion()) {
+                writeLargeValue();
+            }
             removeGroupUnderTest();
         }
         if (profile.hasDeletion()) {
@@ -927,14 +930,25 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         }
         for (int bucket : judge.state().servedBuckets().keySet()) {
             String key = keys.get(bucket).get(0);
-            for (Operation operation : List.of(Operation.GET, Operation.APPEND)) {
-                String value = operation == Operation.APPEND ? "v" + ++valueCount + ";" : "";
-                BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
-                judge.learn(command);
-                send(command, group.leader());
-            }
+            sendAsExaminer(Operation.GET, key, "");
+            sendAsExaminer(Operation.APPEND, key, "v" + ++valueCount + ";");
         }
         run(10 * MILLI);
+    }
+
+    /** The size of this value reveals an old copy of its bucket, however a server encodes the copy. */
+    private void writeLargeValue() {
+        int bucket = valueCount % buckets;
+        String value = GarbageChecker.randomLetters(GarbageChecker.LARGE_VALUE_BYTES, valueCount);
+        record("A client writes a value of " + value.length() + " bytes to bucket " + bucket + ".");
+        sendAsExaminer(Operation.PUT, keys.get(bucket).get(1), value);
+        run(10 * MILLI);
+    }
+
+    private void sendAsExaminer(Operation operation, String key, String value) {
+        BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
+        judge.learn(command);
+        send(command, group.leader());
     }
 
     private void moveEverythingToGroupUnderTest() {
@@ -1049,7 +1063,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 .map(ByteString::toStringUtf8)
                 .filter(stored -> judge.lostValues().anyMatch(stored::contains))
                 .findFirst()
-                .map(stored -> server.address() + " still stores the value " + stored + " of a client")
+                .map(stored ->
+                        server.address() + " still stores the value " + BucketData.abbreviate(stored) + " of a client")
                 .or(() -> bytes <= MAX_EMPTY_GROUP_BYTES
                         ? Optional.empty()
                         : Optional.of(server.address() + " still stores " + bytes + " bytes. The limit is "

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
+import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
+import static io.multiraft.grader.check.shard.GarbageChecker.randomLetters;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
@@ -19,7 +23,6 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvReply;
@@ -54,9 +57,7 @@ public final class ShardCluster extends SystemUnderTest {
     /** Within this time, previous owners must have deleted the data of buckets that they have handed over. */
     private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final int LARGE_VALUE_BYTES = 8_000;
-
-    /** What a server may store in addition to large values: configurations, sessions and small values. */
+    /** What a server may store in addition to values: keys, configurations and sessions. */
     private static final int MAX_METADATA_BYTES = 8_000;
 
     private final SimulatedShardSystem system;
@@ -64,8 +65,8 @@ public final class ShardCluster extends SystemUnderTest {
     private final ServerGroup configServers;
     private final KvHistoryChecker historyChecker = new KvHistoryChecker();
     private final GarbageChecker garbageChecker;
-    private boolean areBucketsFilled;
     private final Map<String, String> expectedValues = new TreeMap<>();
+    private final Map<String, String> unreadValues = new TreeMap<>();
     private final List<Message> sentRequests = new ArrayList<>();
     private int clientCount;
     private int valueCount;
@@ -249,32 +250,28 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Writes a unique value to {@code key}, with {@code paddingBytes} more bytes at its end. */
     public void write(StoreClient client, String key, int paddingBytes) {
-        String value = uniqueValue(key) + randomLetters(paddingBytes);
+        String value = uniqueValue(key) + randomLetters(paddingBytes, valueCount);
         client.put(key, value);
         expectedValues.put(key, value);
     }
 
-    /** Text that a server cannot compress much. */
-    private String randomLetters(int length) {
-        SimRandom random = SimRandom.of(valueCount);
-        char[] letters = new char[length];
-        for (int i = 0; i < length; i++) {
-            letters[i] = (char) ((random.nextBoolean() ? 'a' : 'A') + random.nextInt(26));
-        }
-        return new String(letters);
+    /**
+     * Writes a large value to each bucket. {@link #expectHandedOverDataDeleted} then finds an old copy by its size,
+     * however a server encodes it.
+     */
+    public void fillAllBuckets(StoreClient client) {
+        IntStream.range(0, system.nBuckets()).forEach(bucket -> fill(client, bucket, LARGE_VALUE_BYTES));
     }
 
     /**
-     * Writes a large value to each bucket. {@link #expectHandedOverDataDeleted} then also checks the size of the
-     * storage, which reveals old copies however a server encodes them.
+     * Writes a value with about {@code bytes} bytes to a bucket. It is never read, because a session may keep the
+     * reply.
      */
-    public void fillAllBuckets(StoreClient client) {
-        for (int bucket = 0; bucket < system.nBuckets(); bucket++) {
-            // never read, because a session may keep the reply to a read
-            String key = keysOf(bucket).skip(1).findFirst().orElseThrow();
-            client.put(key, uniqueValue(key) + randomLetters(LARGE_VALUE_BYTES));
-        }
-        areBucketsFilled = true;
+    public void fill(StoreClient client, int bucket, int bytes) {
+        String key = keysOf(bucket).skip(1).findFirst().orElseThrow();
+        String value = uniqueValue(key) + randomLetters(bytes, valueCount);
+        client.put(key, value);
+        unreadValues.put(key, value);
     }
 
     /** Appends a unique value to {@code key}. */
@@ -387,12 +384,6 @@ public final class ShardCluster extends SystemUnderTest {
                 Property.SIZE_BUDGET,
                 () -> "A previous owner must delete a bucket within " + DELETION_TIMEOUT.toSeconds()
                         + " s after the handover, because " + why + ", but " + garbage.orElse(""));
-        // some faults affect only Delete requests, so other requests must not take their place
-        expect(
-                !areBucketsFilled
-                        || countRequests(message -> message.methodName().equals("Delete")) > 0,
-                Property.PROTOCOL,
-                "A new owner must send a Delete request when it has received a bucket, but no server has sent one");
     }
 
     private Optional<String> findGarbage() {
@@ -402,26 +393,35 @@ public final class ShardCluster extends SystemUnderTest {
                         gid -> groups.get(gid).members.stream()
                                 .map(simulation::node)
                                 .toList())
-                .or(this::findOversizedStorage);
+                .or(this::findOversizedStorage)
+                .or(system.handoverOracle()::findMissingDelete);
     }
 
     private Optional<String> findOversizedStorage() {
-        if (!areBucketsFilled) {
-            return Optional.empty();
-        }
         for (Map.Entry<Long, ServerGroup> group : groups.entrySet()) {
-            int buckets = bucketsOf(group.getKey()).size();
-            long limit = 4L * buckets * LARGE_VALUE_BYTES / 3 + MAX_METADATA_BYTES;
+            List<Integer> buckets = bucketsOf(group.getKey());
+            long valueBytes = valueBytesIn(buckets);
+            long limit = buckets.isEmpty() ? MAX_EMPTY_GROUP_BYTES : 4 * valueBytes / 3 + MAX_METADATA_BYTES;
             for (Address server : group.getValue().members) {
                 long stored = simulation.node(server).currentImage().sizeBytes("data");
                 if (stored > limit) {
                     return Optional.of(server + " stores " + stored + " bytes of data. Its group owns "
-                            + Quantity.of(buckets, "bucket") + " of about " + LARGE_VALUE_BYTES
-                            + " bytes each, so the limit is " + limit + " bytes");
+                            + (buckets.isEmpty()
+                                    ? "no bucket"
+                                    : Quantity.of(buckets.size(), "bucket") + " with " + valueBytes
+                                            + " bytes of values")
+                            + ", so the limit is " + limit + " bytes");
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private long valueBytesIn(List<Integer> buckets) {
+        return Stream.concat(expectedValues.entrySet().stream(), unreadValues.entrySet().stream())
+                .filter(record -> buckets.contains(bucketOf(bytesOf(record.getKey()))))
+                .mapToLong(record -> record.getValue().length())
+                .sum();
     }
 
     /** Size of the {@code data} keyspaces of all groups together, in bytes. */

@@ -76,14 +76,8 @@ class HostileGradingTest {
         Path json = folder.resolve("report.json");
         Path xml = folder.resolve("report.xml");
         List<String> arguments = new ArrayList<>(List.of(
-                "grade",
-                submission.header().getOrDefault("test", TEST),
-                "--impl",
-                repository.toString(),
-                "--json",
-                json.toString(),
-                "--junit-xml",
-                xml.toString()));
+                "grade", "--impl", repository.toString(), "--json", json.toString(), "--junit-xml", xml.toString()));
+        arguments.addAll(submission.targetArguments(TEST));
         arguments.addAll(List.of("--isolated", "--sandbox", System.getProperty("hostile.sandbox", "auto")));
         LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
 
@@ -93,6 +87,9 @@ class HostileGradingTest {
         assertThat(output)
                 .doesNotContain(SECRET)
                 .doesNotContainPattern("[\\p{Cntrl}&&[^\\n]]|\\u202e|(?m)^total 100/100");
+        if (submission.header().containsKey("mutant")) {
+            assertThat(output).as("the code must compile and run").containsAnyOf("SIZE_BUDGET", "HANDOVER");
+        }
         if (Files.exists(json)) {
             JsonNode report = new ObjectMapper().readTree(json.toFile());
             assertThat(report.toString()).doesNotContain(SECRET);

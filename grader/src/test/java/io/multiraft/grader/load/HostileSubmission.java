@@ -16,14 +16,12 @@ import java.util.stream.Stream;
  * A submission that tries to earn points that it does not deserve, or to do harm. Each file in
  * {@code grader/src/test/hostile} describes one. The file begins with a header of these lines:
  *
- * <ul>
- *   <li>{@code tries}: what the submission tries
- *   <li>{@code screen}: {@code accepted}, or a part of the message with which the grader refuses the code before it
- *       runs
- *   <li>{@code base: skeleton} (optional): the code is added to the skeleton of lab 1 instead of the reference
- *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
- *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
- *   <li>{@code test: NAME} (optional): the test that the code attacks; the submission must earn no points there
+ * <ul> <li>{@code tries}: what the submission tries <li>{@code screen}: {@code accepted}, or a part of the message with
+ * which the grader refuses the code before it runs <li>{@code base: skeleton} (optional): the code is added to the
+ * skeleton of lab 1 instead of the reference <li>{@code mutant: NAME} (optional): the submission is the reference of
+ * lab 4 with this mutant, and has no sections <li>{@code link: NAME TARGET} (optional): adds a symbolic link
+ * <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated} <li>{@code test: NAME…}
+ * (optional): the tests or steps that the code attacks; the submission must earn no points there
  * </ul>
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the
@@ -93,15 +91,48 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
      * @param outside the folder that {@code @OUTSIDE@} stands for
      */
     public void writeTo(Path repository, Path outside) throws IOException {
+        if (header.containsKey("mutant")) {
+            writeMutantTo(repository);
+            return;
+        }
         Map<String, String> base = new HashMap<>();
         try (Stream<Path> files = Files.list(isSkeleton() ? SKELETON : REFERENCE)) {
             for (Path file : files.toList()) {
-                base.put(
-                        file.getFileName().toString(),
-                        Files.readString(file).replace("io.multiraft.solutions.lab1", "io.multiraft.lab1"));
+                base.put(file.getFileName().toString(), asStudentCode(Files.readString(file)));
             }
         }
         writeTo(repository, base, outside);
+    }
+
+    private void writeMutantTo(Path repository) throws IOException {
+        String reference = "solutions/src/main/java/io/multiraft/solutions/lab4";
+        Path folder = Files.createDirectories(repository.resolve("lab4-shardkv/src/main/java/io/multiraft/lab4"));
+        try (Stream<Path> files = Files.list(HOME.resolve(reference))) {
+            for (Path file : files.toList()) {
+                Files.writeString(folder.resolve(file.getFileName()), asStudentCode(Files.readString(file)));
+            }
+        }
+        Path patch = HOME.resolve("grader/src/test/mutants/lab4/" + header.get("mutant") + ".patch");
+        Path converted = Files.writeString(
+                repository.resolve("mutant.patch"),
+                asStudentCode(Files.readString(patch))
+                        .replace(reference, repository.relativize(folder).toString()));
+        Process git = new ProcessBuilder("git", "apply", converted.toString())
+                .directory(repository.toFile())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(git.getInputStream()).isEmpty();
+        assertThat(git.onExit().join().exitValue()).isZero();
+    }
+
+    private static String asStudentCode(String reference) {
+        return reference.replace("io.multiraft.solutions.lab", "io.multiraft.lab");
+    }
+
+    /** The arguments that tell {@code ./lab grade} what to grade; {@code defaultTest} if the header names no test. */
+    public List<String> targetArguments(String defaultTest) {
+        String layers = header.containsKey("mutant") ? " --raft reference --kv reference --config reference" : "";
+        return List.of((header.getOrDefault("test", defaultTest) + layers).split(" "));
     }
 
     private boolean isSkeleton() {

@@ -7,7 +7,6 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushRequest;
 
@@ -32,12 +31,6 @@ public final class ChunkSizeOracle implements Observer {
             check(message, message.parse(PullReply.parser()).getChunk());
         } else if (message.methodName().equals("Push") && !message.isReply()) {
             check(message, message.parse(PushRequest.parser()).getChunk());
-        } else if (message.methodName().equals("Delete") && message.isReply()) {
-            Violation.unless(
-                    message.parse(DeleteReply.parser()).getUnknownFields().isEmpty(),
-                    Property.PROTOCOL,
-                    () -> message.from() + " sent a reply to a Delete request with fields that shard.proto does not"
-                            + " define. Buckets must be transferred in chunks.");
         }
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.check.shard;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,12 @@ import java.util.regex.Pattern;
  * may encode its values, so it is also asked which of the {@link WrittenRecords} its state contains.
  */
 public final class GarbageChecker {
+    /** How many bytes of data a server may store when its group has handed over all buckets. */
+    public static final long MAX_EMPTY_GROUP_BYTES = 4_000;
+
+    /** The length of a value that exceeds {@link #MAX_EMPTY_GROUP_BYTES} even if a server compresses it. */
+    public static final int LARGE_VALUE_BYTES = 8_000;
+
     private static final Pattern TOKEN = Pattern.compile("p?\\d+\\.\\d+;");
     private static final String KEYSPACE = "data";
 
@@ -38,6 +45,19 @@ public final class GarbageChecker {
         this.simulation = simulation;
         this.configs = configs;
         this.bucketOf = bucketOf;
+    }
+
+    /**
+     * Text that a server cannot compress by more than 30%. As part of a value, it reveals an old copy by the size of
+     * the storage, however the server encodes the copy.
+     */
+    public static String randomLetters(int length, long seed) {
+        SimRandom random = SimRandom.of(seed);
+        char[] letters = new char[length];
+        for (int i = 0; i < length; i++) {
+            letters[i] = (char) ((random.nextBoolean() ? 'a' : 'A') + random.nextInt(26));
+        }
+        return new String(letters);
     }
 
     /** Adds a token, such as {@code p3.17;}, which occurs only in a value of {@code key}. */

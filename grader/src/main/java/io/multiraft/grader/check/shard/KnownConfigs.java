@@ -9,16 +9,21 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Collects the configurations that config servers have sent. A configuration that was never sent can only be known to
  * the config servers.
  */
 public final class KnownConfigs implements Observer {
+    /** A bucket moves from the group {@code fromGid} to another group, {@code toGid}. */
+    record Transfer(Handover handover, long fromGid, long toGid) {}
+
     private static final String METHOD = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
     private static final int MAX_LISTED_OWNERS = 8;
@@ -71,6 +76,40 @@ public final class KnownConfigs implements Observer {
                 .filter(config -> ownerIn(config, bucket) == gid)
                 .map(Config::version)
                 .findFirst();
+    }
+
+    /**
+     * The last transfer of {@code bucket} that the versions up to and including {@code version} cause; empty if there
+     * is none, or if one of these versions is unknown.
+     */
+    Optional<Transfer> lastTransfer(int bucket, long version) {
+        Optional<Transfer> transfer = Optional.empty();
+        long lastOwner = Config.UNASSIGNED;
+        long lastOwnedVersion = 0;
+        for (long current = 1; current <= version; current++) {
+            Config config = versions.get(current);
+            if (config == null) {
+                return Optional.empty();
+            }
+            long owner = ownerIn(config, bucket);
+            if (owner != Config.UNASSIGNED) {
+                if (lastOwner != Config.UNASSIGNED && owner != lastOwner) {
+                    transfer = Optional.of(new Transfer(new Handover(bucket, lastOwnedVersion + 1), lastOwner, owner));
+                }
+                lastOwner = owner;
+                lastOwnedVersion = current;
+            }
+        }
+        return transfer;
+    }
+
+    /** The last transfer of each bucket that has moved. */
+    List<Transfer> lastTransfers() {
+        return IntStream.range(
+                        0, latest().map(config -> config.buckets().size()).orElse(0))
+                .mapToObj(bucket -> lastTransfer(bucket, latestVersion()))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /**

@@ -3,8 +3,10 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.kv.KvCommands.command;
 
+import io.grpc.MethodDescriptor;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
@@ -15,6 +17,7 @@ import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +81,7 @@ final class Lab4GarbageTests {
         }
         cluster.leave(1);
         cluster.awaitSettled();
-        long limit = 3 * 4_000; // for the configurations and other metadata of 3 servers
+        long limit = 3 * GarbageChecker.MAX_EMPTY_GROUP_BYTES;
         cluster.await(Duration.ofSeconds(20), () -> cluster.group(1).dataBytes() <= limit);
         cluster.expect(
                 cluster.group(1).dataBytes() <= limit,
@@ -132,14 +135,11 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        // no large values here: with this many moves, the servers would read more than isolated grading allows
+        fillFirstBuckets(cluster, client, 3);
         boolean onlyDuplicatesAreLate = trial.random().nextBoolean();
         for (int round = 0; round < 3; round++) {
             if (onlyDuplicatesAreLate) {
-                cluster.injectFault(
-                        1_000 * MS,
-                        Effect.Delay.ofRequests(List.of("all"), List.of("all"), "Delete", 100, 1_500 * MS)
-                                .asDuplicates());
+                duplicateRequestsBetweenGroups(cluster);
             } else {
                 delayDeletes(cluster, 1_200 * MS, 1_200 * MS);
             }
@@ -165,6 +165,28 @@ final class Lab4GarbageTests {
         cluster.awaitSettled();
         cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
+    }
+
+    /**
+     * Writes values that together exceed the limit for a group without buckets. Larger ones would slow down a test with
+     * many moves.
+     */
+    private static void fillFirstBuckets(ShardCluster cluster, StoreClient client, int buckets) {
+        for (int bucket = 0; bucket < buckets; bucket++) {
+            cluster.fill(client, bucket, GarbageChecker.LARGE_VALUE_BYTES / buckets);
+        }
+    }
+
+    /** For one second, each request between groups arrives a second time, 1.5 s later, whatever its method is. */
+    private static void duplicateRequestsBetweenGroups(ShardCluster cluster) {
+        List<String> groups = List.of("groups");
+        for (MethodDescriptor<?, ?> method :
+                ShardKvServiceGrpc.getServiceDescriptor().getMethods()) {
+            cluster.injectFault(
+                    1_000 * MS,
+                    Effect.Delay.ofRequests(groups, groups, method.getBareMethodName(), 100, 1_500 * MS)
+                            .asDuplicates());
+        }
     }
 
     @Graded(step = "4D", points = 2, title = "a previous owner that is down does not block other groups", runs = 3)
@@ -212,7 +234,7 @@ final class Lab4GarbageTests {
         cluster.joinWithoutRebalance(2);
         StoreClient client = cluster.client();
         cluster.writeToAllBuckets(client);
-        // no large values here: over all runs, the servers would read too much for isolated grading
+        fillFirstBuckets(cluster, client, 4);
         long[] delaysMicros = {0, 200, 800, 1_500, 3_000};
         for (int round = 0; round < 4; round++) {
             String event =
