@@ -194,7 +194,7 @@ final class StaticFieldScanner {
      */
     private void scanFunctions(ClassNode owner) {
         Set<MethodNode> calledMethods = new LinkedHashSet<>();
-        addStaticMethods(owner.name, INITIALISER, "()V", calledMethods);
+        addCalledMethods(owner.name, INITIALISER, "()V", calledMethods);
         for (MethodNode method : calledMethods) {
             for (AbstractInsnNode instruction : method.instructions) {
                 if (createsMutableFunction(instruction)) {
@@ -227,10 +227,10 @@ final class StaticFieldScanner {
     }
 
     /**
-     * Adds a static method of the classes under test to {@code methods}, and recursively the static methods that it
+     * Adds a method of the classes under test to {@code methods}, and recursively the methods of these classes that it
      * calls.
      */
-    private void addStaticMethods(String owner, String name, String descriptor, Set<MethodNode> methods) {
+    private void addCalledMethods(String owner, String name, String descriptor, Set<MethodNode> methods) {
         if (!types.isOwn(owner)) {
             return;
         }
@@ -239,8 +239,8 @@ final class StaticFieldScanner {
                 .filter(method -> method.name.equals(name) && method.desc.equals(descriptor) && methods.add(method))
                 .forEach(method -> {
                     for (AbstractInsnNode each : method.instructions) {
-                        if (each instanceof MethodInsnNode call && call.getOpcode() == Opcodes.INVOKESTATIC) {
-                            addStaticMethods(call.owner, call.name, call.desc, methods);
+                        if (each instanceof MethodInsnNode call) {
+                            addCalledMethods(call.owner, call.name, call.desc, methods);
                         }
                     }
                 });
