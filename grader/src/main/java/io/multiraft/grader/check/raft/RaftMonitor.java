@@ -47,7 +47,7 @@ public final class RaftMonitor implements Observer {
         AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
         commits = new CommitOracle(group, logs);
         applies = new ApplyOracle();
-        recovery = new RecoveryOracle(acknowledgements, members, checkDurability);
+        recovery = new RecoveryOracle(acknowledgements, group, checkDurability);
         triggerEvents = new RaftTriggerEvents(simulation, group);
         VoteOracle votes = new VoteOracle();
         TermOracle terms = new TermOracle();

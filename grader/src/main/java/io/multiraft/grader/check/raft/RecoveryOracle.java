@@ -9,6 +9,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.AcknowledgementOracle.AcknowledgedLog;
 import io.multiraft.grader.check.raft.AcknowledgementOracle.GrantedVote;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -16,11 +17,14 @@ import io.multiraft.node.port.NodeEvent;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.MemoryStorage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -43,19 +47,40 @@ final class RecoveryOracle extends RaftOracle {
     private record AcknowledgedState(AcknowledgedLog log, GrantedVote vote) {}
 
     private final AcknowledgementOracle acknowledgements;
-    private final int members;
+    private final ObservedGroup group;
     private final boolean enabled;
+
+    /** By server: the highest term in which it has been the leader, or a leader has sent it a request. */
+    private final Map<Address, Long> latestLeaderTerms = new HashMap<>();
+
     private int nextCheckAtConfirmation;
     private int checkCount;
 
-    RecoveryOracle(AcknowledgementOracle acknowledgements, int members, boolean enabled) {
+    RecoveryOracle(AcknowledgementOracle acknowledgements, ObservedGroup group, boolean enabled) {
         this.acknowledgements = acknowledgements;
-        this.members = members;
+        this.group = group;
         this.enabled = enabled;
     }
 
     int checkCount() {
         return checkCount;
+    }
+
+    @Override
+    void onSent(Message message, AppendEntriesRequest request) {
+        recordLeaderTerm(message, request.getTerm());
+    }
+
+    @Override
+    void onSent(Message message, InstallSnapshotRequest request) {
+        recordLeaderTerm(message, request.getTerm());
+    }
+
+    private void recordLeaderTerm(Message request, long term) {
+        if (enabled) {
+            latestLeaderTerms.merge(request.from(), term, Math::max);
+            latestLeaderTerms.merge(request.to(), term, Math::max);
+        }
     }
 
     @Override
@@ -125,7 +150,7 @@ final class RecoveryOracle extends RaftOracle {
 
     /** A member other than {@code candidate}, and other than the node itself if the group is large enough. */
     private Address otherMember(SimNode node, String candidate) {
-        return IntStream.rangeClosed(1, members)
+        return IntStream.rangeClosed(1, group.size())
                 .mapToObj(RaftHarness::address)
                 .filter(member -> !member.text().equals(candidate) && !member.equals(node.address()))
                 .findFirst()
@@ -133,16 +158,14 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     private void checkLog(SimNode node, AcknowledgedLog log) {
-        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
-                .setTerm(log.term())
-                .setLeader(log.leader())
-                .setPrevLogIndex(log.index())
-                .setPrevLogTerm(log.entryTerm())
-                .build();
-        AppendEntriesReply reply =
-                callRecoveredCopy(node, RaftServiceGrpc.getAppendEntriesMethod(), request, MISSING_APPEND_REPLY);
+        long term = log.term();
+        AppendEntriesReply reply = sendHeartbeat(node, log, term);
+        if (reply.getTerm() > term && mustStillHave(node, log)) {
+            term = reply.getTerm() + 1;
+            reply = sendHeartbeat(node, log, term);
+        }
         Violation.unless(
-                reply.getSuccess() || reply.getTerm() > log.term(),
+                reply.getSuccess() || reply.getTerm() > term,
                 Property.DURABILITY,
                 () -> node + " confirmed to " + log.leader() + " that it has the log up to "
                         + entry(log.index(), log.entryTerm())
@@ -150,6 +173,25 @@ final class RecoveryOracle extends RaftOracle {
         if (log.term() > 1) {
             checkTerm(node, log.term());
         }
+    }
+
+    /**
+     * Whether no later leader can have changed the log of a server; a higher term alone does not excuse a missing
+     * entry. The oracle does not see what scripted leaders send.
+     */
+    private boolean mustStillHave(SimNode node, AcknowledgedLog log) {
+        return !group.hasScriptedMembers() && latestLeaderTerms.getOrDefault(node.address(), 0L) <= log.term();
+    }
+
+    /** Sends a copy of the server an AppendEntries of {@code term} that follows the last acknowledged entry. */
+    private AppendEntriesReply sendHeartbeat(SimNode node, AcknowledgedLog log, long term) {
+        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+                .setTerm(term)
+                .setLeader(log.leader())
+                .setPrevLogIndex(log.index())
+                .setPrevLogTerm(log.entryTerm())
+                .build();
+        return callRecoveredCopy(node, RaftServiceGrpc.getAppendEntriesMethod(), request, MISSING_APPEND_REPLY);
     }
 
     private void checkTerm(SimNode node, long term) {
