@@ -756,6 +756,11 @@ public final class Simulation {
         return message + " " + describer.message(message);
     }
 
+    /** Adds a line to the trace that says what a test does or observes. */
+    public void recordTestStep(String sentence) {
+        record("test", "step", sentence);
+    }
+
     void record(Address node, String kind, String detail) {
         if (recorder != null) {
             recorder.record(new TraceRecord(now, eventCount, node.text(), kind, detail));

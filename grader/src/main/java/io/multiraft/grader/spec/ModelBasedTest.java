@@ -29,9 +29,14 @@ public abstract class ModelBasedTest<S> {
         return transcript;
     }
 
-    /** Adds a sentence to the transcript. */
+    /** Adds a sentence to the transcript and to the trace. */
     protected final void record(String sentence) {
         transcript.add(sentence);
+        trace(sentence);
+    }
+
+    private void trace(String sentence) {
+        simulation().ifPresent(simulation -> simulation.recordTestStep(sentence));
     }
 
     /** Adds a sentence to the transcript, and returns a function that replaces it when more details are known. */
@@ -55,6 +60,7 @@ public abstract class ModelBasedTest<S> {
     protected final void recordResult(String sentence) {
         int last = transcript.size() - 1;
         transcript.set(last, transcript.get(last) + " " + sentence);
+        trace(sentence);
     }
 
     /**

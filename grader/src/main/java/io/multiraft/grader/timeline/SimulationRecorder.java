@@ -51,6 +51,7 @@ final class SimulationRecorder implements RunRecorder {
             "compacted",
             "trigger",
             "boots",
+            "step",
             // the names of the two kinds of ClientEvent
             "Called",
             "Returned");
