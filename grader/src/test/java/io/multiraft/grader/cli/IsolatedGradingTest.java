@@ -110,6 +110,12 @@ class IsolatedGradingTest {
     }
 
     @Test
+    void codeThatReadsTooMuchIsToldTheLimit() throws IOException {
+        String code = HostileSubmission.named("reads-its-storage-again-and-again").sections().get("start");
+        assertThat(gradeWith("eve", Map.of(), "start", code).out()).contains("SIZE_BUDGET", "read more than 250 MB");
+    }
+
+    @Test
     void largeClassesAreRefused() throws IOException {
         String code = "package io.multiraft.lab1; class B { static final String S = \"" + "x".repeat(60_000)
                 + "\"; void f() {" + "new Object() { String s = S; };".repeat(400) + "}}";
