@@ -94,7 +94,7 @@ final class FailureReporter {
                 faultyLayerFinder.find(planned, Optional.of(input)),
                 shrunk.message(),
                 scheduleFile == null ? null : relativePath(scheduleFile),
-                traced ? relativePath(trace) : null,
+                traced && trace.toFile().length() > 0 ? relativePath(trace) : null, // empty without a simulation
                 hasPage ? relativePath(pageFileFor(trace)) : null,
                 replayCommand(test, seed, scheduleFile),
                 shrunk.run().micros() / 1e6,
@@ -141,7 +141,9 @@ final class FailureReporter {
         List<String> lines = new ArrayList<>(ScheduleText.of(smallest));
         if (!original.equals(smallest)) {
             lines.add("(shrunk from " + Quantity.of(original.nodes(), "server") + " and "
-                    + Quantity.of(original.faults().size(), "fault") + "; the original schedule is in "
+                    + Quantity.of(original.faults().size(), "fault")
+                    + (smallest.nodes() < original.nodes() ? ", so a fault may name a server that was removed" : "")
+                    + "; the original schedule is in "
                     + relativePath(originalFile)
                     + ")");
         }

@@ -499,7 +499,8 @@ final class RaftJudge implements Observer {
                 isRestarting || status.firstIndex() <= Math.max(removable, previousCompactedIndex) + 1,
                 Property.PROTOCOL,
                 () -> "n1 may compact its log up to index " + removable + ", but its first entry has index "
-                        + status.firstIndex());
+                        + status.firstIndex() + ". Only Raft.compact, and a snapshot that includes more than the"
+                        + " committed entries, may remove entries from the start of the log");
         long mustBeRemoved = server.get().mustBeCompactedUpTo();
         Violation.unless(
                 status.firstIndex() > mustBeRemoved,

@@ -181,6 +181,14 @@ final class ShardJudge implements Observer {
                         + " (client=sequence number), but the sessions in the chunks are " + received.sessions());
     }
 
+    /** The buckets that a server reports as {@code FROZEN}. */
+    static List<Integer> frozenBuckets(Server server) {
+        return server.member().status(StatusRequest.getDefaultInstance()).getBucketsList().stream()
+                .filter(bucket -> bucket.getStatus() == BucketStatus.FROZEN)
+                .map(BucketState::getBucket)
+                .toList();
+    }
+
     /** The requests that a server has received since its last start and has not answered. */
     Set<Message> requestsWithoutReply() {
         return requestsWithoutReply;
@@ -345,10 +353,11 @@ final class ShardJudge implements Observer {
         Violation.unless(
                 hasArrived(handover),
                 Property.HANDOVER,
-                () -> server.address() + " serves bucket " + bucket + ", but group 1 has received only "
+                () -> server.address() + " serves bucket " + bucket + ", which its previous owner lost with version "
+                        + handover.version() + ". For this handover, group 1 has received "
                         + Quantity.of(
                                 arrivedChunks.getOrDefault(handover, Map.of()).size(), "chunk")
-                        + " of it, and at least one is missing");
+                        + ", and at least one is missing");
         return ShardSpecification.install(before, handover, sentBuckets.get(handover));
     }
 
@@ -639,7 +648,8 @@ final class ShardJudge implements Observer {
                     isTooEarly || reply.getError() != TransferError.NOT_YET,
                     Property.AVAILABILITY,
                     Property.LIVENESS,
-                    () -> facts + ", but it has adopted this version");
+                    () -> facts + ", but it must reply NOT_YET only until it has adopted version "
+                            + handover.version());
             return;
         }
         Violation.unless(
@@ -713,8 +723,9 @@ final class ShardJudge implements Observer {
         Violation.unless(
                 states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
                 Property.HANDOVER,
-                () -> server.address() + " asks the previous owner to delete bucket " + handover.bucket()
-                        + ", which that group lost with version " + handover.version()
-                        + ", but group 1 has not begun to serve this bucket after a handover with this version");
+                () -> server.address() + " sends a Delete request for bucket " + handover.bucket() + " and version "
+                        + handover.version() + ", but group 1 has not begun to serve this bucket after a handover"
+                        + " with this version. The version of a handover is the one with which the previous owner lost"
+                        + " the bucket");
     }
 }

@@ -785,9 +785,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** Lets all groups receive their buckets, and then moves everything away from the group under test. */
     private void examine() {
         isAfterLastStep = true;
-        record(
-                "Now the test checks whether all groups receive their buckets. All servers of group 1 apply the log, and "
-                        + group.leader().address() + " becomes the leader of a new term.");
+        record("Now the test checks whether all groups receive their buckets. It no longer delays commits or servers,"
+                + " and " + group.leader().address() + " becomes the leader of a new term.");
         group.servers().forEach(server -> group.setLagging(server, false));
         group.delayCommits(false);
         group.changeLeader(group.leader(), group.log().lastIndex(), true);
@@ -813,6 +812,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             awaitDeletions();
         }
         awaitReplies();
+        if (profile.hasDeletion()) {
+            checkDeletionsSurviveRestart();
+        }
     }
 
     /** Each request must get a reply. Otherwise, its sender waits until the timeout. */
@@ -909,7 +911,10 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                         .append(server.replica().appliedIndex())
                         .append(", but the log of group 1 ends at index ")
                         .append(group.log().lastIndex())
-                        .append(". A leader commits entries of earlier terms only with an entry of its own term."));
+                        .append('.'));
+        if (profile.hasMigration() && !hasAppliedLog()) {
+            facts.append(" A leader commits entries of earlier terms only with an entry of its own term.");
+        }
         neighbours.forEach(neighbour -> neighbour
                 .state()
                 .awaitedHandovers()
@@ -1028,6 +1033,19 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         }
     }
 
+    private void checkDeletionsSurviveRestart() {
+        Server server = choose(group.servers(), valueCount);
+        record("All frozen copies have been deleted. " + server.address() + " restarts.");
+        group.restart(server, 0);
+        run(10 * MILLI);
+        List<Integer> frozen = ShardJudge.frozenBuckets(server);
+        Violation.unless(
+                frozen.isEmpty(),
+                Property.PROTOCOL,
+                () -> "After a restart, " + server.address() + " reports buckets " + frozen
+                        + " as FROZEN, although its group has deleted their frozen copies");
+    }
+
     /** Describes something that the groups should have deleted by now; empty if nothing is left. */
     private Optional<String> findGarbage() {
         for (NeighbourGroup neighbour : neighbours) {
@@ -1040,7 +1058,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
             } else if (!state.pendingDeletions().isEmpty()) {
                 Handover handover = state.pendingDeletions().first();
                 return Optional.of("no server of group 1 has replied OK to the Delete requests for bucket "
-                        + handover.bucket() + ", which group 1 lost with version " + handover.version());
+                        + handover.bucket() + ", which group 1 lost with version " + handover.version()
+                        + ". The new owner repeats its request after any other reply");
             }
         }
         return group.servers().stream()

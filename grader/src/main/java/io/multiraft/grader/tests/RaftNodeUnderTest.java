@@ -37,7 +37,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -55,7 +57,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private long entriesPerCompaction;
     private long electionTerm; // the next vote request that a test awaits has at least this term
     private long openSnapshots;
-    private Optional<Message> lastVoteRequest = Optional.empty();
+
+    /** By term: the time at which the node sent its first RequestVote, in microseconds. */
+    private final NavigableMap<Long, Long> electionStarts = new TreeMap<>();
 
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
     RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
@@ -76,7 +80,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 if (!message.isReply()
                         && message.from().equals(members.get(0))
                         && message.methodName().equals("RequestVote")) {
-                    lastVoteRequest = Optional.of(message);
+                    electionStarts.putIfAbsent(
+                            message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
                 }
             }
 
@@ -445,19 +450,16 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** A server that starts an election too early rejects requests that the test expects it to accept. */
     private String describeUnexpectedElection() {
-        if (lastVoteRequest.isEmpty()) {
-            return "";
-        }
-        Message request = lastVoteRequest.get();
-        long term = request.parse(RequestVoteRequest.parser()).getTerm();
-        if (term <= electionTerm) {
+        NavigableMap<Long, Long> unexpected = electionStarts.tailMap(electionTerm, false);
+        if (unexpected.isEmpty()) {
             return "";
         }
         return String.format(
                 Locale.ROOT,
-                "Before that, at %.3f s, n1 started an election for term %d. If this was too early,"
+                "Before that, at %.3f s, n1 started an election for term %d%s. If this was too early,"
                         + " check the election timer first. ",
-                request.sentMicros() / 1e6,
-                term);
+                unexpected.firstEntry().getValue() / 1e6,
+                unexpected.firstKey(),
+                unexpected.size() == 1 ? "" : ", and later for more terms up to " + unexpected.lastKey());
     }
 }

@@ -111,7 +111,9 @@ class IsolatedGradingTest {
 
     @Test
     void codeThatReadsTooMuchIsToldTheLimit() throws IOException {
-        String code = HostileSubmission.named("reads-its-storage-again-and-again").sections().get("start");
+        String code = HostileSubmission.named("reads-its-storage-again-and-again")
+                .sections()
+                .get("start");
         assertThat(gradeWith("eve", Map.of(), "start", code).out()).contains("SIZE_BUDGET", "read more than 250 MB");
     }
 

@@ -97,7 +97,8 @@ public final class LastHandoverMessages implements Observer {
                             : ", and the reply was " + errorOf(messages.reply));
         }
         Message previous = messages.previousReply;
-        return lastRequestText + ", but no reply has arrived"
+        long waitedMillis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
+        return lastRequestText + ", and no reply has arrived in the " + waitedMillis + " ms since"
                 + (previous == null
                         ? ""
                         : " (" + previous.from() + " answered an earlier request with " + errorOf(previous) + ")");

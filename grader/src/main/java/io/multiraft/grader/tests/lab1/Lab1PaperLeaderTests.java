@@ -118,11 +118,12 @@ final class Lab1PaperLeaderTests {
     /** n2 acknowledges three entries. Its reply arrives after n1 has lost these entries and has been re-elected. */
     private static void checkReplyFromEarlierTerm(RaftNodeUnderTest n1) {
         long firstTerm = n1.becomeLeader(2, 3);
-        ProposedEntry lost = propose(n1, "lost 1");
+        propose(n1, "lost 1");
         propose(n1, "lost 2");
-        propose(n1, "lost 3");
+        ProposedEntry last = propose(n1, "lost 3");
         ScriptedFollower n2 = new ScriptedFollower(n1, 2);
-        n2.holdReplies(request -> lastEntryIndex(request) >= lost.index());
+        // n2 answers earlier requests, because a leader may wait for each reply before it sends more entries
+        n2.holdReplies(request -> lastEntryIndex(request) >= last.index());
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2);
         LogEntry newerEntry = entry(firstTerm + 1, "of n3");
         n1.appendEntries(3, firstTerm + 1, 0, 0, 0, newerEntry);

@@ -39,6 +39,9 @@ final class Lab1PaperPersistenceTests {
     void aServerDoesNotVoteTwiceInATermEvenIfItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long term = randomTerm(n1);
+        // n1 knows the first term before it votes, so this vote is not saved together with a new term
+        n1.receiveVoteReplyOfTerm(term, n1.awaitElection(), false);
+        n1.run(Duration.ofMillis(5));
         for (int round = 0; round < 10; round++) {
             List<Integer> candidates = new ArrayList<>(List.of(2, 3, 4, 5));
             expectVoteGranted(n1, candidates.remove(n1.random().nextInt(candidates.size())), term);

@@ -42,9 +42,9 @@ final class Lab1PaperSnapshotTests {
             "Log compaction: lastIncludedIndex and lastIncludedTerm stand for the discarded entries, in votes and in"
                     + " the AppendEntries consistency check (§7).";
     private static final String CHUNKS =
-            "InstallSnapshot 2 to 5: install a snapshot only when you have all of its chunks, in order (Figure 13).";
+            "InstallSnapshot, rules 2 to 5: install a snapshot only when you have all of its chunks, in order (Figure 13).";
     private static final String INSTALL =
-            "InstallSnapshot 6 to 8: if the log has the last included entry, keep the entries after it; otherwise"
+            "InstallSnapshot, rules 6 to 8: if the log has the last included entry, keep the entries after it; otherwise"
                     + " discard the whole log. Then replace the state (Figure 13).";
 
     // ---- the node as leader ---------------------------------------------------------------------------------------

@@ -49,7 +49,7 @@ class LastHandoverMessagesTest {
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, but no reply has arrived");
+                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and no reply has arrived in the 0 ms since");
         simulation.runUntil(1_000_000);
         assertThat(lastMessages.explainDelay(waitingFor(0)))
                 .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
