@@ -140,8 +140,11 @@ final class GitRepository {
     private static void readArchive(Path gitDir, Path objects, SourceFiles sources, Duration timeLimit)
             throws IOException, RejectedSubmissionException {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", WITH_MEMORY_LIMIT, "sh");
+        // Git begins the archive of a commit with its own header. The archive of a tree would begin with a file name,
+        // which a student could make look like the start of another, compressed archive.
         builder.command()
-                .addAll(List.of("git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD"));
+                .addAll(List.of(
+                        "git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD^{commit}"));
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         builder.environment()

@@ -155,7 +155,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                 String folder = path.substring(0, path.lastIndexOf('/') + 1);
                 String subpackage = declaration.group(2).replace('.', '/').replaceFirst("^/", "") + "/";
                 folders.add(
-                        !subpackage.equals("/") && folder.endsWith(subpackage)
+                        !subpackage.equals("/") && ("/" + folder).endsWith("/" + subpackage)
                                 ? folder.substring(0, folder.length() - subpackage.length())
                                 : folder);
             }

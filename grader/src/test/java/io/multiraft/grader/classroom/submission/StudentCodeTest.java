@@ -290,6 +290,18 @@ class StudentCodeTest {
     }
 
     @Test
+    void aGitRepositoryWhoseHeadIsNotACommitIsRejected() throws Exception {
+        Path repository = createRepository("eve");
+        String script = "tree=$(git rev-parse 'HEAD^{tree}'); echo $tree > HEAD";
+        assertThat(new ProcessBuilder("sh", "-ec", script)
+                        .directory(repository.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertRejected(Reason.UNREADABLE, "the last commit of the Git repository cannot be read");
+    }
+
+    @Test
     void anArchiveWithDeeplyNestedHeadersIsRejected() throws IOException {
         byte[] header = new byte[512];
         new TarArchiveEntry("name", TarConstants.LF_GNUTYPE_LONGNAME).writeEntryHeader(header);
