@@ -13,7 +13,8 @@ public final class JavaTokens {
      * quadratic time.
      */
     private static final Pattern TOKEN = Pattern.compile(
-            "(?<space>\\s*+)(?<text>//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\".*?\"\"\"|\"(?:[^\"\\\\\n]|\\\\.)*+\"?"
+            "(?<space>\\s*+)(?<text>//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\"(?:[^\"\\\\]|\\\\.|\"(?!\"\"))*+(?:\"\"\")?"
+                    + "|\"(?:[^\"\\\\\n]|\\\\.)*+\"?"
                     + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|[\\p{L}\\p{N}_$]++|.)?",
             Pattern.DOTALL);
 

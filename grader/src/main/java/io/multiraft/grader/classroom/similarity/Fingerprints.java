@@ -92,7 +92,8 @@ final class Fingerprints {
                         escape.group(1) == null
                                 ? escape.group()
                                 : Character.toString(Integer.parseInt(escape.group(1), 16))))
-                .replaceAll("\r\n?", "\n");
+                .replaceAll("\r\n?", "\n")
+                .replaceAll("\\p{javaIdentifierIgnorable}", ""); // the compiler ignores these characters in names
     }
 
     private static String normalized(Token token) {

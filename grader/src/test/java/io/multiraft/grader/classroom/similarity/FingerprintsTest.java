@@ -51,6 +51,14 @@ class FingerprintsTest {
     }
 
     @Test
+    void invisibleCharactersAndEscapedQuotesDoNotHideACopy() {
+        Set<Long> original = fingerprints(ORIGINAL, Set.of());
+        assertThat(fingerprints(COPY.replace("o", "o\\u200b"), Set.of())).isEqualTo(original);
+        String textBlock = "class A { String s = \"\"\"\n\\\"\"\" /* \"\"\"; }\n";
+        assertThat(fingerprints(textBlock + COPY, Set.of())).containsAnyElementsOf(original);
+    }
+
+    @Test
     void unusualLineEndsDoNotHideACopy() {
         assertThat(fingerprints(COPY.replace("\n", "\r"), Set.of()))
                 .isEqualTo(fingerprints(COPY.replace("\n", "\\u000a"), Set.of()))
