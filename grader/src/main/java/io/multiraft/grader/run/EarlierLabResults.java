@@ -131,11 +131,13 @@ final class EarlierLabResults {
         return new LabResult(problems, hasFailedStep ? "" : firstTask(report));
     }
 
+    /** Ignores hidden tests, because a submission could describe them in its message. */
     private static String firstTask(GradeReport report) {
+        Set<String> hiddenTests = new TestCatalogue().hiddenNames();
         return report.labs().stream()
                 .flatMap(lab -> lab.steps().stream())
                 .flatMap(step -> step.tests().stream())
-                .filter(test -> test.status() == GradeReport.Status.NOT_STARTED)
+                .filter(test -> test.status() == GradeReport.Status.NOT_STARTED && !hiddenTests.contains(test.name()))
                 .findFirst()
                 .map(test -> test.failure().message())
                 .orElse("");

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -68,6 +69,11 @@ public final class TestCatalogue {
     /** All graded tests. */
     public List<TestCase> all() {
         return tests;
+    }
+
+    /** The names of the hidden tests. */
+    public Set<String> hiddenNames() {
+        return all().stream().filter(TestCase::hidden).map(TestCase::name).collect(Collectors.toSet());
     }
 
     /**

@@ -5,15 +5,12 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,7 +49,8 @@ final class ClassExportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ResultFolder results = options.results();
         Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
-        ExportFormat.Context context = new ExportFormat.Context(hiddenTests(), System.getenv(), Instant.now());
+        ExportFormat.Context context =
+                new ExportFormat.Context(new TestCatalogue().hiddenNames(), System.getenv(), Instant.now());
         int files = 0;
         for (String lab : results.labs()) {
             Path labFolder = Files.createDirectories(folder.resolve(lab));
@@ -64,10 +62,5 @@ final class ClassExportCommand implements Callable<Integer> {
         }
         spec.commandLine().getOut().println(files + (files == 1 ? " file is in " : " files are in ") + folder);
         return ExitCode.OK;
-    }
-
-    private static Set<String> hiddenTests() {
-        return new TestCatalogue()
-                .all().stream().filter(TestCase::hidden).map(TestCase::name).collect(Collectors.toSet());
     }
 }
