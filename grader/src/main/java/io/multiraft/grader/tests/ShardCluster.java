@@ -15,6 +15,8 @@ import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.harness.ResultText;
@@ -160,14 +162,31 @@ public final class ShardCluster extends SystemUnderTest {
         system.execute(command, result -> system.execute(ConfigCommands.query(ConfigCommands.LATEST), found -> {}));
     }
 
+    /** Executes a command and checks its effect: config servers that ignored it would leave nothing to test. */
     private void execute(ConfigCommand command) {
+        long knownVersion = system.configs().latestVersion();
         ConfigResult result = system.executeAndWait(command);
         expect(
-                result instanceof ConfigResult.Changed,
+                result instanceof ConfigResult.Changed changed && changed.version() > knownVersion,
                 Property.PROTOCOL,
                 () -> "A valid command to the config servers must create a new version, but the result was "
                         + ResultText.of(result));
         system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
+        long version = ((ConfigResult.Changed) result).version();
+        ConfigHistoryChecker.checkTransition(config(version - 1), command, config(version));
+    }
+
+    private Config config(long version) {
+        if (version == 0) {
+            return Config.initial(system.nBuckets());
+        }
+        if (system.configs().get(version).isEmpty()) {
+            system.executeAndWait(ConfigCommands.query(version));
+        }
+        return system.configs()
+                .get(version)
+                .orElseThrow(() ->
+                        new Violation(Property.CONFIG_HISTORY, "The config servers do not return version " + version));
     }
 
     // ---- clients ----------------------------------------------------------------------------------------------------

@@ -60,6 +60,11 @@ public final class KnownConfigs implements Observer {
                 : Optional.of(versions.lastEntry().getValue());
     }
 
+    /** The configuration with this version; empty if it is not known. */
+    public Optional<Config> get(long version) {
+        return Optional.ofNullable(versions.get(version));
+    }
+
     /** The version of the newest known configuration; 0 if none is known. */
     public long latestVersion() {
         return versions.isEmpty() ? 0 : versions.lastKey();
