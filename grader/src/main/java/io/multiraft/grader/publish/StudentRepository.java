@@ -4,13 +4,13 @@ package io.multiraft.grader.publish;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -97,8 +97,7 @@ public final class StudentRepository {
     /** Students see the points that their instructor has chosen, but not the names of hidden tests. */
     private void addPoints() {
         if (Files.exists(home.resolve(PointsFile.PATH))) {
-            List<String> hidden = new TestCatalogue(home)
-                    .all().stream().filter(TestCase::hidden).map(TestCase::name).toList();
+            Set<String> hidden = new TestCatalogue(home).hiddenNames();
             copy(
                     PointsFile.PATH,
                     text -> text.lines()
