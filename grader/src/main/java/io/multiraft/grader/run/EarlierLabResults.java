@@ -131,7 +131,7 @@ final class EarlierLabResults {
         return new LabResult(problems, hasFailedStep ? "" : firstTask(report));
     }
 
-    /** Ignores hidden tests, because a submission could describe them in its message. */
+    /** Ignores hidden tests, because a submission could describe them in a {@code TodoException}. */
     private static String firstTask(GradeReport report) {
         Set<String> hiddenTests = new TestCatalogue().hiddenNames();
         return report.labs().stream()

@@ -16,12 +16,15 @@ import java.util.stream.Stream;
  * A submission that tries to earn points that it does not deserve, or to do harm. Each file in
  * {@code grader/src/test/hostile} describes one. The file begins with a header of these lines:
  *
- * <ul> <li>{@code tries}: what the submission tries <li>{@code screen}: {@code accepted}, or a part of the message with
- * which the grader refuses the code before it runs <li>{@code base: skeleton} (optional): the code is added to the
- * skeleton of lab 1 instead of the reference <li>{@code mutant: NAME} (optional): the submission is the reference of
- * lab 4 with this mutant, and has no sections <li>{@code link: NAME TARGET} (optional): adds a symbolic link
- * <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated} <li>{@code test: NAME…}
- * (optional): the tests or steps that the code attacks; the submission must earn no points there
+ * <ul>
+ *   <li>{@code tries}: what the submission tries
+ *   <li>{@code screen}: {@code accepted}, or a part of the message with which the grader refuses the code before it
+ *       runs
+ *   <li>{@code base: skeleton} (optional): the code is added to the skeleton of lab 1 instead of the reference
+ *   <li>{@code mutant: NAME} (optional): the submission is this mutant of lab 4, and has no sections
+ *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
+ *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
+ *   <li>{@code test: NAME…} (optional): the tests or steps that the code attacks; it must earn no points there
  * </ul>
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the

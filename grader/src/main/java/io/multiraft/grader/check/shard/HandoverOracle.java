@@ -90,7 +90,7 @@ public final class HandoverOracle implements Observer {
     }
 
     /**
-     * Describes a bucket whose latest previous owner has not received a Delete request for it; empty if there is none.
+     * Describes a bucket whose last handover has had no Delete request; empty if there is no such bucket.
      * Earlier handovers need no such request, because the bucket may have returned and replaced the frozen copy.
      */
     public Optional<String> findMissingDelete() {
