@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * A run of a Raft group that follows a random schedule. After all faults have ended, the group must elect a leader
  * within a limited virtual time. From step 1B on, commands are proposed while there are faults, and new ones must be
- * committed after the faults.
+ * committed after the faults. Some runs end with the failure of the leader, which the other servers must replace.
  */
 public final class RaftRun extends ScheduledRun {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
@@ -56,6 +56,9 @@ public final class RaftRun extends ScheduledRun {
 
     /** Address from which the requests with {@link #FIRST_TERM} are sent. */
     private static final Address TERM_RAISER = new Address("prelude");
+
+    /** One of this many runs ends with the failure of the leader. */
+    private static final int RUNS_PER_FAILOVER = 8;
 
     private final RaftFactory factory;
     private final ReplicaGroup group;
@@ -181,6 +184,23 @@ public final class RaftRun extends ScheduledRun {
     void checkFinalState() {
         simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
         proposals.checkAppliedCommands();
+        if (group.servers().size() >= 3 && schedule.seed() % RUNS_PER_FAILOVER == 0) {
+            group.leader().ifPresent(this::checkFailover);
+        }
+    }
+
+    /** A group in which only one server can lead would avoid the changes of leader that the faults should cause. */
+    private void checkFailover(Address leader) {
+        long term = group.monitor().leaderTerm();
+        simulation.powerOff(simulation.node(leader), 0);
+        simulation.runUntil(
+                simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS,
+                () -> group.monitor().leaderTerm() > term);
+        if (group.monitor().leaderTerm() == term) {
+            throw stallViolation(leader + ", the leader of term " + term + ", has been down for "
+                    + PROGRESS_TIMEOUT_MICROS / 1_000_000 + " s. All other servers can reach each other, but they"
+                    + " have not elected a leader.");
+        }
     }
 
     /** Proposes a final command to each server: one that must be committed to show that the group has recovered. */
