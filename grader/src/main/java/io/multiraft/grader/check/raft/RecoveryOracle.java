@@ -158,14 +158,8 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     private void checkLog(SimNode node, AcknowledgedLog log) {
-        long term = log.term();
-        AppendEntriesReply reply = sendHeartbeat(node, log, term);
-        if (reply.getTerm() > term && mustStillHave(node, log)) {
-            term = reply.getTerm() + 1;
-            reply = sendHeartbeat(node, log, term);
-        }
         Violation.unless(
-                reply.getSuccess() || reply.getTerm() > term,
+                couldHaveRecovered(node, log),
                 Property.DURABILITY,
                 () -> node + " confirmed to " + log.leader() + " that it has the log up to "
                         + entry(log.index(), log.entryTerm())
@@ -173,6 +167,15 @@ final class RecoveryOracle extends RaftOracle {
         if (log.term() > 1) {
             checkTerm(node, log.term());
         }
+    }
+
+    private boolean couldHaveRecovered(SimNode node, AcknowledgedLog log) {
+        AppendEntriesReply reply = sendHeartbeat(node, log, log.term());
+        if (reply.getTerm() <= log.term()) {
+            return reply.getSuccess();
+        }
+        return !mustStillHave(node, log)
+                || sendHeartbeat(node, log, reply.getTerm() + 1).getSuccess();
     }
 
     /**
