@@ -32,6 +32,7 @@ public interface ShardMember {
      * Starts the member. Called once, during the node's first event. The layers below have been started and have loaded
      * their state.
      *
+     * @param context has no storage, because all data of a member belongs in the replicated state
      * @param service replicates the {@link #application}
      * @param configClient a client of the config servers, used only by this member
      */

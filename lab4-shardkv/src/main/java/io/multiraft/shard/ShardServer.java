@@ -46,7 +46,7 @@ public final class ShardServer implements Node {
     public void start(NodeContext context, Services services) {
         service.start(context, services);
         configClient.start(context, services);
-        member.start(context, service, configClient);
+        member.start(new ContextWithoutStorage(context), service, configClient);
         services.handleAsync(ShardKvServiceGrpc.getDoCommandMethod(), member::doCommand);
         services.handleAsync(ShardKvServiceGrpc.getPullMethod(), member::pull);
         services.handleAsync(ShardKvServiceGrpc.getPushMethod(), member::push);
