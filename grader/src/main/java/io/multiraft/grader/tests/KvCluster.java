@@ -6,6 +6,7 @@ import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.check.kv.LogGrowthChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.KvHarness;
@@ -90,16 +91,29 @@ public final class KvCluster extends ServerGroup {
     }
 
     /**
+     * A new client of the grader that retries each command until it receives a result. Unlike a client under test, it
+     * cannot remember values that the servers have lost.
+     */
+    public StoreClient retryingClient() {
+        GraderClient<KvRequest> caller = graderClient(random().nextLong(), /* retries= */ true);
+        return newClient(new Address("c" + clientCount), caller);
+    }
+
+    /**
      * A new client of the grader for single requests: the test chooses each request and its receiver. These requests
      * are not part of the history. No other client may have the same {@code clientId}.
      */
     public GraderClient<KvRequest> graderClient(long clientId) {
+        return graderClient(clientId, /* retries= */ false);
+    }
+
+    private GraderClient<KvRequest> graderClient(long clientId, boolean retries) {
         return new GraderClient<>(
                 simulation,
                 new Address("c" + ++clientCount),
                 new GraderClient.SingleGroup(group.servers(), group::leader),
                 clientId,
-                false,
+                retries,
                 0);
     }
 
@@ -135,9 +149,12 @@ public final class KvCluster extends ServerGroup {
         historyChecker.checkLinearizable();
     }
 
-    /** Number of read indices that the servers have got from Raft so far. */
-    public int readIndexCount() {
-        return reportCounts.getOrDefault(KvHarness.READ_INDEX, 0);
+    /** Sends some reads, and fails the run if they go through the log. There must be no faults. */
+    public void expectReadsBypassLog() {
+        LogGrowthChecker checker = new LogGrowthChecker(simulation, group.monitor());
+        checker.startReads(graderClient(random().nextLong(), /* retries= */ true)::execute);
+        await(Duration.ofSeconds(10), checker::areReadsComplete);
+        checker.checkReadsBypassedLog();
     }
 
     /** Fails the run unless the server's applied index was above 0 directly after its latest boot. */

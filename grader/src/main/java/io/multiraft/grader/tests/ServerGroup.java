@@ -425,7 +425,7 @@ public class ServerGroup extends SystemUnderTest {
         long inData = Math.max(0, image.sizeBytes("data") - stateMachineBytes(image));
         long elsewhere = image.toMap().keySet().stream()
                 .filter(keyspace -> !keyspace.equals("raft") && !keyspace.equals("data"))
-                .mapToLong(image::sizeBytes)
+                .mapToLong(keyspace -> keyspace.length() + image.sizeBytes(keyspace))
                 .sum();
         return image.sizeBytes("raft") + inData + Math.max(0, elsewhere - snapshotBytes);
     }

@@ -315,10 +315,15 @@ public final class ShardCluster extends SystemUnderTest {
         IntStream.range(0, system.nBuckets()).forEach(bucket -> append(client, keyOf(bucket)));
     }
 
-    /** Fails the run unless all recorded writes can be read and the history is linearizable. */
+    /**
+     * Fails the run unless all recorded writes can be read and the history is linearizable. A client of the grader
+     * repeats each read, because {@code client} may remember what it has written.
+     */
     public void expectAllWrites(StoreClient client, String why) {
         Property property = latestConfig().version() > 1 ? Property.HANDOVER : Property.LINEARIZABILITY;
-        expectedValues.forEach((key, value) -> client.expectValue(key, value, property, why));
+        for (StoreClient reader : List.of(client, retryingClient())) {
+            expectedValues.forEach((key, value) -> reader.expectValue(key, value, property, why));
+        }
         historyChecker.checkLinearizable();
     }
 

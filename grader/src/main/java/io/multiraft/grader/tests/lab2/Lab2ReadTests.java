@@ -449,10 +449,6 @@ final class Lab2ReadTests {
                             + '"');
             cluster.awaitAllCaughtUp();
         }
-        cluster.expect(
-                cluster.readIndexCount() > 0,
-                Property.SIZE_BUDGET,
-                "The service must use a read index for reads instead of the log, but it never got a read index"
-                        + " from Raft");
+        cluster.expectReadsBypassLog();
     }
 }

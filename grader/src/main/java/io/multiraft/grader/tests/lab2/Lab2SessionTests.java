@@ -56,6 +56,24 @@ final class Lab2SessionTests {
                         + reply.getError() + " \"" + reply.getValue().toStringUtf8() + '"');
     }
 
+    /**
+     * Sends the command of {@code append} with the next sequence number, and checks that it takes effect again. A
+     * server that has no sessions, and recognises duplicates by their content, would pass the other checks.
+     */
+    private static void expectEqualCommandTakesEffect(
+            KvCluster cluster, GraderClient<KvRequest> graderClient, KvRequest append, String valueBefore) {
+        KvCommand command = append.getCommand();
+        int leader = cluster.awaitLeader();
+        KvReply reply = call(cluster, graderClient, leader, graderClient.request(append.getSequence() + 1, command));
+        expectOk(cluster, reply, "an append with a new sequence number");
+        expectValue(
+                cluster,
+                leader,
+                command.getKey().toStringUtf8(),
+                valueBefore + command.getValue().toStringUtf8(),
+                "the last append has a new sequence number, so it is not a duplicate of the equal append before it");
+    }
+
     @Graded(
             step = "2B",
             points = 2,
@@ -132,6 +150,7 @@ final class Lab2SessionTests {
                 Property.EXACTLY_ONCE,
                 "The reply to each copy of an executed command must be OK, but the replies were "
                         + replies.stream().map(KvReply::getError).toList());
+        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
         cluster.awaitAllCaughtUp();
     }
 
@@ -142,7 +161,7 @@ final class Lab2SessionTests {
         StringBuilder expected = new StringBuilder();
         for (int round = 1; round <= 4; round++) {
             int leader = cluster.awaitLeader();
-            KvRequest append = graderClient.request(round, command(Operation.APPEND, "k", round + ";"));
+            KvRequest append = graderClient.request(2L * round - 1, command(Operation.APPEND, "k", round + ";"));
             expected.append(round).append(';');
             // when the leader is isolated, the append may be committed, be in some logs only, or not have arrived yet
             graderClient.send(cluster.address(leader), append, reply -> {});
@@ -158,6 +177,8 @@ final class Lab2SessionTests {
                     "k",
                     expected.toString(),
                     "each append must take effect exactly once");
+            expectEqualCommandTakesEffect(cluster, graderClient, append, expected.toString());
+            expected.append(round).append(';');
         }
     }
 
@@ -209,6 +230,10 @@ final class Lab2SessionTests {
             }
         }
         expectValue(cluster, leader, "k", expected.toString(), "each append was sent twice and must take effect once");
+        GraderClient<KvRequest> graderClient = cluster.graderClient(2);
+        KvRequest append = graderClient.request(1, command(Operation.APPEND, "other", "a"));
+        call(cluster, graderClient, leader, append);
+        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
     }
 
     @Graded(step = "2B", points = 3, title = "a very late duplicate has no effect", runs = 2)
@@ -237,6 +262,7 @@ final class Lab2SessionTests {
                 "a duplicate of a client's last command, 6 minutes and " + otherClients
                         + " commands of other clients later,");
         expectValue(cluster, cluster.awaitLeader(), "k", "a", "the second append was a very late duplicate");
+        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
     }
 
     @Graded(step = "2B", points = 1, title = "sessions have scopes, and can be copied and dropped", runs = 2)
@@ -320,6 +346,7 @@ final class Lab2SessionTests {
         call(cluster, graderClient, leader, append);
         call(cluster, graderClient, leader, append);
         expectValue(cluster, leader, "k", "value 1000!", "the second append was a duplicate");
+        expectEqualCommandTakesEffect(cluster, graderClient, append, "value 1000!");
         cluster.awaitAllCaughtUp();
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);

@@ -36,6 +36,7 @@ final class Lab2SnapshotTests {
     void aRestartLosesNoCommandAndRepeatsNone(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
+        StoreClient reader = cluster.retryingClient();
         client.append("k", "A");
         client.append("k", "B");
         client.put("gone", "x");
@@ -46,7 +47,7 @@ final class Lab2SnapshotTests {
             cluster.crash(node);
             cluster.restart(node);
             cluster.expectStateRecovered(node);
-            client.expectValue(
+            reader.expectValue(
                     "k", "AB", Property.EXACTLY_ONCE, "A and B were appended once, before n" + node + " restarted");
         }
         for (int round = 0; round < 3; round++) {
@@ -54,24 +55,25 @@ final class Lab2SnapshotTests {
             cluster.crashAll();
             cluster.runMillis(20);
             cluster.restartAll();
-            client.expectValue(
+            reader.expectValue(
                     "k", "AB", Property.EXACTLY_ONCE, "A and B were appended once, before all servers restarted");
-            client.expectValue("gone", null, Property.EXACTLY_ONCE, "it was deleted before all servers restarted");
+            reader.expectValue("gone", null, Property.EXACTLY_ONCE, "it was deleted before all servers restarted");
         }
         client.append("k", "C");
-        client.expectValue("k", "ABC", Property.EXACTLY_ONCE, "C was appended after the restarts");
+        reader.expectValue("k", "ABC", Property.EXACTLY_ONCE, "C was appended after the restarts");
     }
 
     @Graded(step = "2C", points = 2, title = "sessions survive restarts and snapshots", runs = 10)
     void sessionsSurviveRestartsAndSnapshots(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
+        StoreClient reader = cluster.retryingClient();
         int leader = cluster.awaitLeader();
         int laggingServer = cluster.nodeAfter(leader);
         GraderClient<KvRequest> graderClient = cluster.graderClient(41);
         // the client's first command creates its session on all servers; the lagging server misses the second command
         cluster.call(
-                graderClient, leader, graderClient.request(1, command(Operation.PUT, "k", "-")), Duration.ofSeconds(3));
+                graderClient, leader, graderClient.request(1, command(Operation.PUT, "k", "a")), Duration.ofSeconds(3));
         cluster.awaitAllCaughtUp();
         cluster.isolate(laggingServer);
         KvRequest append = graderClient.request(2, command(Operation.APPEND, "k", "a"));
@@ -101,11 +103,11 @@ final class Lab2SnapshotTests {
                 cluster.rejoin(currentLeader);
             }
             cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-            client.expectValue(
+            reader.expectValue(
                     "k",
-                    "-a",
+                    "aa",
                     Property.EXACTLY_ONCE,
-                    "\"a\" was appended once; every further copy of this request is a duplicate");
+                    "\"a\" was put, and then appended once; every further copy of this request is a duplicate");
         }
     }
 
@@ -117,15 +119,7 @@ final class Lab2SnapshotTests {
             client.put("k" + i % 5, "value " + i);
             if (i % 20 == 19) {
                 cluster.awaitAllCaughtUp();
-                for (int node = 1; node <= 3; node++) {
-                    long bytes = cluster.raftStateBytes(node);
-                    cluster.expect(
-                            bytes <= 8 * SHORT_LOG.compactAfterBytes(),
-                            Property.SIZE_BUDGET,
-                            "Term, vote and log may take at most " + 8 * SHORT_LOG.compactAfterBytes()
-                                    + " bytes, 8 times the limit for log compaction, but n" + node + " stores " + bytes
-                                    + " bytes");
-                }
+                expectShortLogs(cluster, SHORT_LOG);
             }
         }
         for (int node = 1; node <= 3; node++) {
@@ -153,21 +147,35 @@ final class Lab2SnapshotTests {
                         + " bytes, so no log compaction is needed. At most 6 are allowed, but there were "
                         + cluster.compactions());
         for (int i = 0; i < 200; i++) {
-            client.put("k" + i % 5, "x".repeat(1_000) + i);
+            client.put("k" + i % 5, "x".repeat(2_000) + i);
         }
         cluster.awaitAllCaughtUp();
         cluster.expect(
                 cluster.compactions() >= 3,
                 Property.SIZE_BUDGET,
-                "Each of 3 servers must compact its log during 200 larger commands, because together they are 5 times"
+                "Each of 3 servers must compact its log during 200 larger commands, because together they are 10 times"
                         + " as large as the limit, but together they made only "
                         + Quantity.of(cluster.compactions(), "compaction"));
         cluster.expect(
-                cluster.compactions() <= 60,
+                cluster.compactions() <= 120,
                 Property.RPC_BUDGET,
-                "All 400 commands are together about 5 times as large as the limit. So 3 servers may compact their logs"
-                        + " at most 60 times, but there were "
+                "All 400 commands are together about 10 times as large as the limit. So 3 servers may compact their logs"
+                        + " at most 120 times, but there were "
                         + cluster.compactions() + " compactions");
+        expectShortLogs(cluster, longLog);
+    }
+
+    private static void expectShortLogs(KvCluster cluster, ServiceOptions options) {
+        long limit = 8 * options.compactAfterBytes();
+        for (int node = 1; node <= 3; node++) {
+            long bytes = cluster.raftStateBytes(node);
+            cluster.expect(
+                    bytes <= limit,
+                    Property.SIZE_BUDGET,
+                    "Term, vote and log may take at most " + limit
+                            + " bytes, 8 times the limit for log compaction, but n" + node + " stores " + bytes
+                            + " bytes");
+        }
     }
 
     private static void expectSnapshotInstalled(KvCluster cluster, int node) {
@@ -178,6 +186,7 @@ final class Lab2SnapshotTests {
     void aSnapshotReplacesTheWholeState(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
+        StoreClient reader = cluster.retryingClient();
         client.put("m0", "old");
         client.put("m1", "old");
         client.put("kept", "x");
@@ -201,11 +210,11 @@ final class Lab2SnapshotTests {
             cluster.isolate(otherServer);
             cluster.awaitLeader();
             cluster.rejoin(otherServer);
-            client.expectValue(
+            reader.expectValue(
                     "m0", null, Property.DETERMINISM, "it was deleted while n" + laggingServer + " was isolated");
-            client.expectValue(
+            reader.expectValue(
                     "m1", "new", Property.DETERMINISM, "it was changed while n" + laggingServer + " was isolated");
-            client.expectValue("kept", "x", Property.DETERMINISM, "it has never been changed");
+            reader.expectValue("kept", "x", Property.DETERMINISM, "it has never been changed");
         }
     }
 
@@ -213,9 +222,12 @@ final class Lab2SnapshotTests {
     void clientKeysCannotOverwriteInternalDataOfTheServer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
+        StoreClient reader = cluster.retryingClient();
         GraderClient<KvRequest> graderClient = cluster.graderClient(45);
+        client.put("k", "a");
         KvRequest append = graderClient.request(1, command(Operation.APPEND, "k", "a"));
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
+        reader.expectValue("k", "aa", Property.EXACTLY_ONCE, "\"a\" was put, and then appended once");
         cluster.awaitAllCaughtUp();
         List<ByteString> storedKeys = cluster.dataKeys(cluster.awaitLeader());
         for (ByteString key : storedKeys) {
@@ -228,22 +240,22 @@ final class Lab2SnapshotTests {
         String why =
                 "a client has written only to keys of its own, some of which look like internal keys of the server";
         if (!storedKeys.contains(ByteString.copyFromUtf8("k"))) {
-            client.expectValue("k", "a", Property.LINEARIZABILITY, why);
+            reader.expectValue("k", "aa", Property.LINEARIZABILITY, why);
         }
         cluster.awaitAllCaughtUp();
         cluster.runMillis(100);
         cluster.crashAll();
         cluster.restartAll();
         cluster.expectStateRecovered(1);
-        String before = client.get("k").orElse("");
+        String before = reader.get("k").orElse("");
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-        client.expectValue(
+        reader.expectValue(
                 "k",
                 before,
                 Property.EXACTLY_ONCE,
                 "the append was a duplicate, sent after a restart of all servers, and " + why);
         for (ByteString key : storedKeys) {
-            KvResult found = client.execute(KvCommand.newBuilder()
+            KvResult found = reader.execute(KvCommand.newBuilder()
                     .setOperation(Operation.GET)
                     .setKey(key)
                     .build());
@@ -261,6 +273,7 @@ final class Lab2SnapshotTests {
                 new ServiceOptions(SHORT_LOG.raft(), Duration.ofMinutes(2), SHORT_LOG.compactAfterBytes());
         KvCluster cluster = trial.cluster(3, longTimeout);
         StoreClient client = cluster.client();
+        StoreClient reader = cluster.retryingClient();
         client.put("k", "0");
         int oldLeader = cluster.awaitLeader();
         cluster.isolate(oldLeader);
@@ -290,7 +303,7 @@ final class Lab2SnapshotTests {
                 Property.LINEARIZABILITY,
                 "Commands that were never committed must not be acknowledged, but n" + oldLeader
                         + " replied OK to a command that it had received while it was isolated");
-        client.expectValue(
+        reader.expectValue(
                 "k", "0", Property.LINEARIZABILITY, "the appends on the deposed leader were never committed");
         cluster.awaitAllCaughtUp();
         expectSnapshotInstalled(cluster, oldLeader);
@@ -300,6 +313,8 @@ final class Lab2SnapshotTests {
     void clientsGetResultsAlthoughAllServersCrashUnderLoad(KvTrial trial) {
         KvCluster cluster = trial.unreliableCluster(5, SHORT_LOG);
         List<StoreClient> clients = List.of(cluster.client(), cluster.client(), cluster.client());
+        clients.get(0).append("k", "+");
+        clients.get(0).append("k", "+"); // an equal command is not a duplicate
         for (int round = 0; round < 8; round++) {
             List<PendingResult<KvResult>> pending = new ArrayList<>();
             for (int i = 0; i < clients.size(); i++) {
@@ -316,7 +331,7 @@ final class Lab2SnapshotTests {
                     "All clients must get a result within 10 s, even though all servers have restarted, but some"
                             + " got none");
         }
-        clients.get(0).get("k");
+        cluster.retryingClient().get("k");
         cluster.expectLinearizable();
     }
 }
