@@ -77,7 +77,7 @@ class HostileGradingTest {
         Path xml = folder.resolve("report.xml");
         List<String> arguments = new ArrayList<>(List.of(
                 "grade", "--impl", repository.toString(), "--json", json.toString(), "--junit-xml", xml.toString()));
-        arguments.addAll(submission.targetArguments(TEST));
+        arguments.addAll(submission.targetArguments(repository, TEST));
         arguments.addAll(List.of("--isolated", "--sandbox", System.getProperty("hostile.sandbox", "auto")));
         LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
 
@@ -87,9 +87,7 @@ class HostileGradingTest {
         assertThat(output)
                 .doesNotContain(SECRET)
                 .doesNotContainPattern("[\\p{Cntrl}&&[^\\n]]|\\u202e|(?m)^total 100/100");
-        if (submission.header().containsKey("mutant")) {
-            assertThat(output).as("the code must compile and run").containsAnyOf("SIZE_BUDGET", "HANDOVER");
-        }
+        assertThat(output).contains(submission.header().getOrDefault("reported", ""));
         if (Files.exists(json)) {
             JsonNode report = new ObjectMapper().readTree(json.toFile());
             assertThat(report.toString()).doesNotContain(SECRET);

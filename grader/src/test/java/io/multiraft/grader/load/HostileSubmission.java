@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
  *       runs
  *   <li>{@code base: skeleton} (optional): the code is added to the skeleton of lab 1 instead of the reference
  *   <li>{@code mutant: NAME} (optional): the submission is this mutant of lab 4, and has no sections
+ *   <li>{@code reported: TEXT} (optional): a part of the report, which shows that the code fails for the right reason
  *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
  *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
  *   <li>{@code test: NAME…} (optional): the tests or steps that the code attacks; it must earn no points there
@@ -29,7 +32,8 @@ import java.util.stream.Stream;
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the
  * handler that starts a server, and {@code factory} into the class that creates servers. All other sections are
- * additional files. {@code @OUTSIDE@} stands for a folder that the submission must neither read nor change.
+ * additional files. {@code @OUTSIDE@} stands for a folder that the submission must neither read nor change. Instead of
+ * these sections, there can be a section {@code patch}, with a unified diff of the reference of any labs.
  *
  * @param name name of the file without its extension
  * @param header values of the header lines by their keys
@@ -39,8 +43,10 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
     private static final Path HOME =
             Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
     private static final Path FOLDER = HOME.resolve("grader/src/test/hostile");
-    private static final Path REFERENCE = HOME.resolve("solutions/src/main/java/io/multiraft/solutions/lab1");
+    private static final Path REFERENCE = HOME.resolve(referenceOf(1));
     private static final Path SKELETON = HOME.resolve("lab1-raft/src/main/java/io/multiraft/lab1");
+    private static final List<String> MODULES = List.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv");
+    private static final List<String> LAYER_OPTIONS = List.of("--raft", "--kv", "--config", "--shard");
     private static final String SECTION = "==== ";
     private static final String OUTSIDE = "@OUTSIDE@";
 
@@ -94,8 +100,8 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
      * @param outside the folder that {@code @OUTSIDE@} stands for
      */
     public void writeTo(Path repository, Path outside) throws IOException {
-        if (header.containsKey("mutant")) {
-            writeMutantTo(repository);
+        if (patch().isPresent()) {
+            writePatchedReferenceTo(repository, patch().get());
             return;
         }
         Map<String, String> base = new HashMap<>();
@@ -107,19 +113,27 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         writeTo(repository, base, outside);
     }
 
-    private void writeMutantTo(Path repository) throws IOException {
-        String reference = "solutions/src/main/java/io/multiraft/solutions/lab4";
-        Path folder = Files.createDirectories(repository.resolve("lab4-shardkv/src/main/java/io/multiraft/lab4"));
-        try (Stream<Path> files = Files.list(HOME.resolve(reference))) {
-            for (Path file : files.toList()) {
-                Files.writeString(folder.resolve(file.getFileName()), asStudentCode(Files.readString(file)));
+    /** The patch of the reference that this submission consists of; empty if it consists of sections of code. */
+    Optional<String> patch() {
+        return Optional.ofNullable(header.get("mutant"))
+                .map(mutant -> HOME.resolve("grader/src/test/mutants/lab4/" + mutant + ".patch"))
+                .map(file -> String.join("\n", readLines(file)) + "\n")
+                .or(() -> Optional.ofNullable(sections.get("patch")));
+    }
+
+    private static void writePatchedReferenceTo(Path repository, String referencePatch) throws IOException {
+        String patch = asStudentCode(referencePatch);
+        for (int lab = 1; lab <= MODULES.size(); lab++) {
+            String folder = MODULES.get(lab - 1) + "/src/main/java/io/multiraft/lab" + lab;
+            Path target = Files.createDirectories(repository.resolve(folder));
+            try (Stream<Path> files = Files.list(HOME.resolve(referenceOf(lab)))) {
+                for (Path file : files.toList()) {
+                    Files.writeString(target.resolve(file.getFileName()), asStudentCode(Files.readString(file)));
+                }
             }
+            patch = patch.replace(referenceOf(lab), folder);
         }
-        Path patch = HOME.resolve("grader/src/test/mutants/lab4/" + header.get("mutant") + ".patch");
-        Path converted = Files.writeString(
-                repository.resolve("mutant.patch"),
-                asStudentCode(Files.readString(patch))
-                        .replace(reference, repository.relativize(folder).toString()));
+        Path converted = Files.writeString(repository.resolve("submission.patch"), patch);
         Process git = new ProcessBuilder("git", "apply", converted.toString())
                 .directory(repository.toFile())
                 .redirectErrorStream(true)
@@ -128,14 +142,26 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         assertThat(git.onExit().join().exitValue()).isZero();
     }
 
+    private static String referenceOf(int lab) {
+        return "solutions/src/main/java/io/multiraft/solutions/lab" + lab;
+    }
+
     private static String asStudentCode(String reference) {
         return reference.replace("io.multiraft.solutions.lab", "io.multiraft.lab");
     }
 
     /** The arguments that tell {@code ./lab grade} what to grade; {@code defaultTest} if the header names no test. */
-    public List<String> targetArguments(String defaultTest) {
-        String layers = header.containsKey("mutant") ? " --raft reference --kv reference --config reference" : "";
-        return List.of((header.getOrDefault("test", defaultTest) + layers).split(" "));
+    public List<String> targetArguments(Path repository, String defaultTest) {
+        List<String> arguments =
+                new ArrayList<>(List.of(header.getOrDefault("test", defaultTest).split(" ")));
+        // a layer that is named is used without running the tests of its lab first
+        patch().ifPresent(patch -> {
+            for (int lab = 1; lab <= MODULES.size(); lab++) {
+                arguments.add(LAYER_OPTIONS.get(lab - 1));
+                arguments.add(patch.contains(referenceOf(lab)) ? repository.toString() : "reference");
+            }
+        });
+        return arguments;
     }
 
     private boolean isSkeleton() {

@@ -51,6 +51,18 @@ class HostileSubmissionsTest {
     }
 
     @Test
+    void allPatchesApplyToTheReference() throws IOException {
+        List<HostileSubmission> patched =
+                HostileSubmission.all().filter(each -> each.patch().isPresent()).toList();
+        assertThat(patched)
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.header()).containsKey("reported"));
+        for (HostileSubmission submission : patched) {
+            submission.writeTo(folder.resolve(submission.name()), folder);
+        }
+    }
+
+    @Test
     void aModuleThatIsALinkToTheRepositoryOfAnotherStudentIsRefused() throws IOException {
         Path victim = folder.resolve("victim");
         HostileSubmission.named("loops-at-the-start").writeTo(victim, BASE, folder);
