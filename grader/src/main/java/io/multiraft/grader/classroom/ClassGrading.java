@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -25,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Grades the submissions for one lab. Every submission gets exactly one result. A submission that already has one
@@ -81,8 +81,7 @@ public final class ClassGrading {
      * submissions. They stay in the class, and keep their results.
      */
     public List<String> otherSubmissions(List<Submission> current) {
-        Set<String> currentNames =
-                current.stream().flatMap(Submission::possibleNames).collect(Collectors.toSet());
+        Set<String> currentNames = current.stream().map(Submission::name).collect(Collectors.toSet());
         return results.submissionNames(lab).stream()
                 .filter(name -> !currentNames.contains(name))
                 .toList();
@@ -99,8 +98,8 @@ public final class ClassGrading {
 
     /** Grades {@code all} submissions of the class, or the part that {@code plan} names. */
     public void grade(List<Submission> all, Plan plan, Listener listener) {
-        Stream<String> names = Stream.concat(all.stream().map(Submission::name), otherSubmissions(all).stream());
-        results.writeSubmissionNames(lab, names.sorted().toList());
+        Map<String, String> files = all.stream().collect(Collectors.toMap(Submission::name, Submission::fileName));
+        results.addSubmissions(lab, files.keySet(), files);
         ExecutorService threads = Executors.newFixedThreadPool(plan.jobs());
         try {
             List<Future<?>> running = new ArrayList<>();

@@ -11,8 +11,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -20,7 +25,7 @@ import java.util.stream.Stream;
  * The folder with the results of a class:
  *
  * <pre>
- * lab1/class.json             the names of all submissions, also of those without a result
+ * lab1/class.json             the names and files of all submissions, also of those without a result
  * lab1/results/NAME.json      a {@link SubmissionResult}
  * lab1/sources/NAME/          the code that was graded, as a repository
  * </pre>
@@ -37,8 +42,15 @@ public final class ResultFolder {
      * The submissions for a lab.
      *
      * @param submissions names in the order of the reports
+     * @param files the name of the folder or archive of each submission, by the name of the submission
      */
-    public record ClassList(List<String> submissions) {}
+    public record ClassList(List<String> submissions, Map<String, String> files) {
+        public ClassList {
+            files = files == null ? new TreeMap<>() : new TreeMap<>(files);
+            // an instructor removes a submission by deleting it from the list
+            files.keySet().retainAll(submissions);
+        }
+    }
 
     /** Uses the folder {@code root}, which does not have to exist. */
     public ResultFolder(Path root) {
@@ -68,14 +80,28 @@ public final class ResultFolder {
 
     /** The names of all submissions for {@code lab}, including those without a result. */
     public List<String> submissionNames(String lab) {
-        return Files.exists(classFile(lab))
-                ? Json.read(classFile(lab), ClassList.class).submissions()
-                : List.of();
+        return classList(lab).submissions();
     }
 
-    /** Stores the names of all submissions for {@code lab}. */
-    void writeSubmissionNames(String lab, List<String> names) {
-        writeAtomically(classFile(lab), new ClassList(names));
+    /** The name of the folder or archive of each submission for {@code lab}, by the name of the submission. */
+    public Map<String, String> submissionFiles(String lab) {
+        return classList(lab).files();
+    }
+
+    private ClassList classList(String lab) {
+        return Files.exists(classFile(lab))
+                ? Json.read(classFile(lab), ClassList.class)
+                : new ClassList(List.of(), Map.of());
+    }
+
+    /** Adds submissions to the class of {@code lab}. Their {@code files} replace those that are stored. */
+    void addSubmissions(String lab, Collection<String> names, Map<String, String> files) {
+        ClassList earlier = classList(lab);
+        Set<String> allNames = new TreeSet<>(earlier.submissions());
+        allNames.addAll(names);
+        Map<String, String> allFiles = new TreeMap<>(earlier.files());
+        allFiles.putAll(files);
+        writeAtomically(classFile(lab), new ClassList(List.copyOf(allNames), allFiles));
     }
 
     private Path classFile(String lab) {

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -26,9 +25,7 @@ public record ResultMerge(List<String> missing, List<String> conflicts) {
         List<String> conflicts = new ArrayList<>();
         for (ResultFolder source : sources) {
             for (String lab : source.labs()) {
-                TreeSet<String> names = new TreeSet<>(target.submissionNames(lab));
-                names.addAll(source.submissionNames(lab));
-                target.writeSubmissionNames(lab, List.copyOf(names));
+                target.addSubmissions(lab, source.submissionNames(lab), source.submissionFiles(lab));
                 for (SubmissionResult result : source.results(lab)) {
                     Optional<SubmissionResult> existing = target.result(lab, result.submission());
                     if (existing.isEmpty() || existing.get().status() == Status.ERROR) {

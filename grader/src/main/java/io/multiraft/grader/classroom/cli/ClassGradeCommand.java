@@ -92,7 +92,8 @@ final class ClassGradeCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--jobs must be positive");
         }
         List<TestCase> tests = ClassOptions.testsOf(lab);
-        List<Submission> all = Submission.in(submissions);
+        ResultFolder resultFolder = new ResultFolder(results);
+        List<Submission> all = Submission.in(submissions, resultFolder.submissionFiles(lab));
         Settings settings = options.settings(lab, GraderVersion.of(tests));
         Sandbox.Mode sandbox = options.checkSandbox(settings, spec.commandLine().getErr());
         int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;
@@ -104,8 +105,7 @@ final class ClassGradeCommand implements Callable<Integer> {
                         ? ", with a secret seed"
                         : ", with a seed that students know"));
         startNanos = System.nanoTime();
-        ClassGrading grading =
-                new ClassGrading(LabHome.path(), new ResultFolder(results), tests, options.timeLimit(), sandbox);
+        ClassGrading grading = new ClassGrading(LabHome.path(), resultFolder, tests, options.timeLimit(), sandbox);
         grading.grade(all, plan, this::handleResult);
         List<String> others = grading.otherSubmissions(all);
         printSummary(others, grading.withOtherSettings(others, settings));

@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,16 @@ public record Submission(String name, Path path) {
      * @throws IllegalArgumentException if there are none, or if {@code folder} is the repository of one student
      */
     public static List<Submission> in(Path folder) {
+        return in(folder, Map.of());
+    }
+
+    /**
+     * Like {@link #in(Path)}, but submissions keep their names from an earlier grading. Results are stored by name, so
+     * a new file with a similar name could otherwise take over the result of another student.
+     *
+     * @param earlierFiles the {@link #fileName} of each earlier submission, by its name
+     */
+    public static List<Submission> in(Path folder, Map<String, String> earlierFiles) {
         if (!Files.isDirectory(folder)) {
             throw new IllegalArgumentException("there is no folder " + folder);
         }
@@ -56,26 +67,34 @@ public record Submission(String name, Path path) {
             throw new IllegalArgumentException(
                     folder + " contains no submissions; each folder or archive in it is one submission");
         }
+        return assignNames(paths, earlierFiles);
+    }
+
+    private static List<Submission> assignNames(List<Path> paths, Map<String, String> earlierFiles) {
+        Map<String, String> earlierNames = new HashMap<>();
+        earlierFiles.forEach((name, file) -> earlierNames.put(file, name));
         Map<String, Long> uses = paths.stream()
                 .collect(
                         Collectors.groupingBy(path -> shortName(path).toLowerCase(Locale.ROOT), Collectors.counting()));
         Set<String> used = new HashSet<>();
         return paths.stream()
-                .sorted(Comparator.comparing(Submission::isRenamed).thenComparing(Comparator.naturalOrder()))
-                .map(path -> new Submission(
-                        unusedName(
-                                uses.get(shortName(path).toLowerCase(Locale.ROOT)) == 1
-                                        ? shortName(path)
-                                        : fullName(path),
-                                used),
-                        path))
+                .sorted(Comparator.comparing((Path path) ->
+                                !earlierNames.containsKey(path.getFileName().toString()))
+                        .thenComparing(Submission::isRenamed)
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(path -> {
+                    boolean isUnique = uses.get(shortName(path).toLowerCase(Locale.ROOT)) == 1;
+                    String name = earlierNames.getOrDefault(
+                            path.getFileName().toString(), isUnique ? shortName(path) : fullName(path));
+                    return new Submission(unusedName(name, used), path);
+                })
                 .sorted(Comparator.comparing(Submission::name))
                 .toList();
     }
 
-    /** The name of this submission, and the name that it has as long as no other one differs only in the extension. */
-    public Stream<String> possibleNames() {
-        return Stream.of(name, shortName(path));
+    /** The name of the folder or archive. */
+    public String fileName() {
+        return path.getFileName().toString();
     }
 
     /**

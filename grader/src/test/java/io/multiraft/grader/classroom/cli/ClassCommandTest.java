@@ -4,6 +4,8 @@ package io.multiraft.grader.classroom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.io.IOException;
@@ -36,7 +38,7 @@ class ClassCommandTest {
     }
 
     @Test
-    void laterGradingsKeepSubmissionsWithoutAResultAndDropOutdatedNames() throws IOException {
+    void laterGradingsKeepSubmissionsWithoutAResultAndTheirNames() throws IOException {
         Path submissions = folder.resolve("submissions");
         Files.createDirectories(submissions.resolve("alice.git"));
         Files.createDirectories(submissions.resolve("bob"));
@@ -49,7 +51,24 @@ class ClassCommandTest {
 
         Files.createFile(submissions.resolve("alice.zip"));
         run(0, "grade", "lab1", submissions.toString(), "--out=" + results.root());
-        assertThat(results.submissionNames("lab1")).containsExactly("alice.git", "alice.zip", "bob", "carol");
+        assertThat(results.submissionNames("lab1")).containsExactly("alice", "alice.zip", "bob", "carol");
+    }
+
+    @Test
+    void aNewSubmissionWithASimilarNameDoesNotTakeOverAResult() throws IOException {
+        Path submissions = folder.resolve("submissions");
+        FileAccess.write(submissions.resolve("bob.git/A.java"), "package io.multiraft.lab2; class A {}");
+        ResultFolder results = new ResultFolder(folder.resolve("merged"));
+        run(0, "grade", "lab1", submissions.toString(), "--out=" + folder.resolve("first"));
+        run(0, "merge", folder.resolve("first").toString(), "--results=" + results.root());
+        SubmissionResult before = results.result("lab1", "bob").orElseThrow();
+
+        Files.createDirectory(submissions.resolve("bob"));
+        run(0, "grade", "lab1", submissions.toString(), "--out=" + results.root());
+
+        assertThat(results.submissionNames("lab1")).containsExactly("bob", "bob_");
+        assertThat(results.result("lab1", "bob")).contains(before);
+        assertThat(results.result("lab1", "bob_").orElseThrow().status()).isNotEqualTo(before.status());
     }
 
     @Test
