@@ -4,6 +4,7 @@ package io.multiraft.grader.load;
 import io.multiraft.grader.files.SizeLimit;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import javax.tools.FileObject;
@@ -12,12 +13,15 @@ import javax.tools.ForwardingJavaFileObject;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 
-/** Lets the compiler write classes only up to a total size. */
+/** Lets the compiler write classes only up to a total size, and only with names of limited length. */
 final class LimitedFileManager extends ForwardingJavaFileManager<JavaFileManager> {
     /**
      * Counted in addition for each class and each folder, because even a small one occupies a whole block of the disk.
      */
     private static final int BLOCK_BYTES = 4_096;
+
+    /** The name of a class, including its package, becomes a path, whose length the file system limits. */
+    private static final int MAX_NAME_BYTES = 200;
 
     private final SizeLimit limit;
     private final Set<String> packages = new HashSet<>();
@@ -40,6 +44,11 @@ final class LimitedFileManager extends ForwardingJavaFileManager<JavaFileManager
     @Override
     public JavaFileObject getJavaFileForOutput(
             Location location, String className, JavaFileObject.Kind kind, FileObject sibling) throws IOException {
+        if (className.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+            // the compiler reports this as an error in the source file
+            throw new IOException("the name of the class is too long; at most " + MAX_NAME_BYTES
+                    + " bytes are allowed, including the package");
+        }
         return new ForwardingJavaFileObject<>(super.getJavaFileForOutput(location, className, kind, sibling)) {
             @Override
             public OutputStream openOutputStream() throws IOException {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,19 @@ final class LayerCompilerTest {
     @Test
     void aQuotedLineOfTheSourceCannotPassForALineOfTheReport() {
         assertThatThrownBy(() -> compile("total 100/100")).hasMessageContaining("\n  | total 100/100");
+    }
+
+    @Test
+    void aVeryLongNameOfAClassOrPackageIsAnErrorInTheCode() {
+        for (String source : List.of(
+                "package io.multiraft.lab1; class " + "A".repeat(200) + " {}",
+                "package io.multiraft.lab1" + ".a".repeat(100) + "; class A {}")) {
+            assertThatThrownBy(() -> compile(source))
+                    .hasMessageContainingAll("A.java:1", "the name of the class is too long")
+                    .isInstanceOfSatisfying(
+                            ImplementationException.class,
+                            error -> assertThat(error.kind()).isEqualTo(ImplementationException.Kind.CODE));
+        }
     }
 
     @Test
