@@ -51,7 +51,7 @@ public sealed interface RunOutcome {
      * @param micros virtual time at its end
      * @param events number of events until its end
      * @param transcript what happened in the run, a sentence for each event; empty if the test does not describe its
-     *     runs
+     *     runs. The middle of a long transcript is omitted
      */
     record LastRun(RunInput input, long micros, long events, List<String> transcript) {
 

@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,6 +43,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** Executes {@link RunRequest}s on the calling thread, and turns what happens into {@link RunOutcome}s. */
 final class TestRunner {
     private static final int MAX_CAUSES = 20;
+
+    /** The code under test can make a transcript very long, for example by sending thousands of requests. */
+    private static final int MAX_TRANSCRIPT_EVENTS = 200;
 
     /** Graded tests need only the Jupiter engine; searching for other engines and listeners would cost time. */
     private static final LauncherConfig ONLY_JUPITER = LauncherConfig.builder()
@@ -251,7 +255,22 @@ final class TestRunner {
                 input,
                 metrics.lastSimulationMicros(),
                 metrics.lastSimulationEvents(),
-                metrics.transcript().stream().map(UntrustedText::printable).toList());
+                shortened(metrics.transcript()).stream()
+                        .map(UntrustedText::printable)
+                        .toList());
+    }
+
+    /** Replaces the middle of a transcript that is too long by a sentence that says how many events are omitted. */
+    static List<String> shortened(List<String> transcript) {
+        int omitted = transcript.size() - MAX_TRANSCRIPT_EVENTS;
+        if (omitted <= 1) {
+            return transcript;
+        }
+        int start = MAX_TRANSCRIPT_EVENTS / 2;
+        List<String> lines = new ArrayList<>(transcript.subList(0, start));
+        lines.add("(" + omitted + " events are omitted here.)");
+        lines.addAll(transcript.subList(start + omitted, transcript.size()));
+        return lines;
     }
 
     private static String location(Throwable thrown) {
