@@ -21,19 +21,43 @@ public record WriteBatch(List<Operation> operations) {
     public sealed interface Operation permits Put, Delete, DeleteRange, Replace {}
 
     /** Sets the value of {@code key}. */
-    public record Put(String keyspace, ByteString key, ByteString value) implements Operation {}
+    public record Put(String keyspace, ByteString key, ByteString value) implements Operation {
+        public Put {
+            requireValidName(keyspace);
+        }
+    }
 
     /** Removes {@code key}, if it exists. */
-    public record Delete(String keyspace, ByteString key) implements Operation {}
+    public record Delete(String keyspace, ByteString key) implements Operation {
+        public Delete {
+            requireValidName(keyspace);
+        }
+    }
 
     /** Removes the keys from {@code from} (inclusive) to {@code to} (exclusive; empty for the end of the keyspace). */
-    public record DeleteRange(String keyspace, ByteString from, ByteString to) implements Operation {}
+    public record DeleteRange(String keyspace, ByteString from, ByteString to) implements Operation {
+        public DeleteRange {
+            requireValidName(keyspace);
+        }
+    }
 
     /**
      * Replaces the content of {@code target} by that of {@code source}, which is empty afterwards. The cost does not
      * depend on the size; the old content is deleted in the background.
      */
-    public record Replace(String target, String source) implements Operation {}
+    public record Replace(String target, String source) implements Operation {
+        public Replace {
+            requireValidName(target);
+            requireValidName(source);
+        }
+    }
+
+    private static void requireValidName(String keyspace) {
+        if (keyspace.length() > Storage.MAX_KEYSPACE_NAME_LENGTH) {
+            throw new IllegalArgumentException("the name of a keyspace has " + keyspace.length()
+                    + " characters; at most " + Storage.MAX_KEYSPACE_NAME_LENGTH + " are allowed");
+        }
+    }
 
     /** A builder for a batch. */
     public static Builder builder() {
