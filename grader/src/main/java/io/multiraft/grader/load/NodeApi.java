@@ -110,7 +110,7 @@ final class NodeApi {
         return types.containsKey(type)
                 || types.containsKey(qualifierOf(type) + ".*")
                 || isException(type)
-                || isAllowedAsNestedType(type);
+                || inheritedMembers(type).isPresent();
     }
 
     private boolean isAllowed(String type, String member, String memberWithParameters) {
@@ -119,20 +119,22 @@ final class NodeApi {
                     && !member.matches(REFLECTIVE_MEMBERS)
                     && (!type.endsWith("Grpc") || member.matches("get\\w+Method"));
         }
-        Members members = types.get(type);
-        return members == null ? isAllowed(type) : members.allows(member, memberWithParameters);
+        return Optional.ofNullable(types.get(type))
+                .or(() -> inheritedMembers(type))
+                .map(members -> members.allows(member, memberWithParameters))
+                .orElseGet(() -> isAllowed(type));
     }
 
     /**
-     * Whether a nested type is allowed because its enclosing type is. The innermost enclosing type in
-     * {@code node-api.txt} decides: if only its listed members are allowed, its nested types are forbidden.
+     * The allowed members of a nested type, which inherits the deny list of the innermost enclosing type in
+     * {@code node-api.txt}. Empty if there is no such type, or if it has an allow list, which forbids its nested types.
      */
-    private boolean isAllowedAsNestedType(String type) {
+    private Optional<Members> inheritedMembers(String type) {
         return Stream.iterate(qualifierOf(type), name -> !name.isEmpty(), NodeApi::qualifierOf)
                 .filter(types::containsKey)
                 .findFirst()
-                .filter(outer -> !types.get(outer).isAllowList())
-                .isPresent();
+                .map(types::get)
+                .filter(members -> !members.isAllowList());
     }
 
     /**

@@ -18,7 +18,7 @@ enum Restriction {
             Effect.NOT_REPEATABLE,
             "use context.random() instead",
             "java.lang.Math.random|java.lang.StrictMath.random|java.util.UUID.randomUUID|java.util.Collections.shuffle"
-                    + "|java.util.(Splittable)?Random.new|java.util.random.RandomGenerator.(of|getDefault)"
+                    + "|java.util.(Splittable)?Random.new|java.util.random.RandomGenerator.(\\w+[.])?(of|getDefault)"
                     + "|java.math.BigInteger.probablePrime|java.util.random.RandomGeneratorFactory[.].*"
                     + "|java.util.concurrent.ThreadLocalRandom[.].*|java.security.SecureRandom[.].*"),
     IDENTITY(

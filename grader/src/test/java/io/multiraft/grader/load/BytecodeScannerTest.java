@@ -60,6 +60,7 @@ class BytecodeScannerTest {
                     void a(List<String> l) { Collections.shuffle(l); }     | A.java:3 uses Collections.shuffle: use context.random()
                     Object a() { return UUID.randomUUID(); }               | A.java:3 uses UUID.randomUUID: use context.random()
                     Object a() { return java.util.random.RandomGenerator.getDefault(); } | A.java:3 uses RandomGenerator.getDefault: use
+                    Object a() { return java.util.random.RandomGenerator.StreamableGenerator.of("L64X128MixRandom"); } | A.java:3 uses RandomGenerator.StreamableGenerator.of: use context.random()
                     Object a() { return java.util.concurrent.ThreadLocalRandom.current(); } | A.java:3 uses ThreadLocalRandom.current: use
                     java.util.function.LongSupplier a = System::nanoTime;  | A.java:3 uses System.nanoTime: use context.nowMicros()
                     static int count; void a() { count++; }                | A.java:3 changes the static field count: static state
