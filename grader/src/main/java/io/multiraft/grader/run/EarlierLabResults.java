@@ -108,12 +108,13 @@ final class EarlierLabResults {
         if (Files.exists(file)) {
             return Json.read(file, LabResult.class);
         }
-        LabResult result = summarize(quickGrading.apply(layer.lab(), choice));
+        LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
         Json.write(file, result);
         return result;
     }
 
-    private static LabResult summarize(GradeReport report) {
+    /** The problems and the next task in {@code report}; {@code hiddenTests} contains the names of hidden tests. */
+    static LabResult summarize(GradeReport report, Set<String> hiddenTests) {
         Map<String, String> problems = new TreeMap<>();
         boolean hasFailedStep = false;
         for (GradeReport.Lab lab : report.labs()) {
@@ -128,12 +129,11 @@ final class EarlierLabResults {
                 }
             }
         }
-        return new LabResult(problems, hasFailedStep ? "" : firstTask(report));
+        return new LabResult(problems, hasFailedStep ? "" : firstTask(report, hiddenTests));
     }
 
     /** Ignores hidden tests, because a submission could describe them in a {@code TodoException}. */
-    private static String firstTask(GradeReport report) {
-        Set<String> hiddenTests = new TestCatalogue().hiddenNames();
+    private static String firstTask(GradeReport report, Set<String> hiddenTests) {
         return report.labs().stream()
                 .flatMap(lab -> lab.steps().stream())
                 .flatMap(step -> step.tests().stream())

@@ -7,15 +7,18 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.run.EarlierLabResults.LabResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks when the stored result of an earlier lab is used again. */
+/** Checks when the stored result of an earlier lab is used again, and what it reveals. */
 class EarlierLabResultsTest {
     @TempDir
     private Path home;
@@ -55,5 +58,30 @@ class EarlierLabResultsTest {
         assertThat(triggersGrading(1L << 60, false)).isTrue();
         assertThat(triggersGrading(1L << 61, false)).isTrue();
         assertThat(triggersGrading(1L << 60, false)).isFalse();
+    }
+
+    @Test
+    void theNextTaskIsTakenFromAPublicTest() {
+        LabResult result = summarize(notStarted("hidden", "nine servers"), notStarted("public", "1B: propose"));
+        assertThat(result.nextTask()).isEqualTo("1B: propose");
+    }
+
+    @Test
+    void aHiddenTestThatIsNotStartedIsAProblemWithoutItsMessage() {
+        assertThat(summarize(notStarted("hidden", "nine servers")))
+                .isEqualTo(new LabResult(Map.of("1B", "is not started"), ""));
+    }
+
+    private static LabResult summarize(GradeReport.Test... tests) {
+        GradeReport.Step step = new GradeReport.Step("1B", 0, 0, Status.NOT_STARTED, List.of(tests));
+        GradeReport.Lab lab = new GradeReport.Lab("lab1", 0, 0, Map.of(), List.of(step));
+        return EarlierLabResults.summarize(
+                new GradeReport(0, 0, 0, Map.of(), List.of(), List.of(lab)), Set.of("hidden"));
+    }
+
+    private static GradeReport.Test notStarted(String name, String message) {
+        GradeReport.Failure failure = GradeReport.Failure.ofMessage(message);
+        return new GradeReport.Test(
+                name, name, 0, 0, Status.NOT_STARTED, 0, 0, 0, 0, Map.of(), null, failure, "1B", null);
     }
 }

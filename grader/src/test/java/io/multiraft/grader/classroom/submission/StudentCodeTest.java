@@ -423,6 +423,13 @@ class StudentCodeTest {
     }
 
     @Test
+    void aSubpackageCannotMatchAPartOfAFolderName() throws Exception {
+        // if the package began after "ab", the second file would have the path "../Out.java" in it
+        zip("eve.zip", StandardCharsets.UTF_8, "abc/A.java", "package io.multiraft.lab1.c;", "ab../Out.java", "");
+        assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "A.java");
+    }
+
+    @Test
     void deeplyNestedFoldersAreRejected() throws IOException {
         zip("eve.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE, "a/".repeat(100) + "B.java", "");
         assertRejected(Reason.UNREADABLE, "too long");
