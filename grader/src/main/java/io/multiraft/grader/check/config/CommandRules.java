@@ -24,59 +24,73 @@ import java.util.TreeMap;
 public final class CommandRules {
     private CommandRules() {}
 
-    /**
-     * The groups after a Join, Leave or Move; empty if the command is invalid in {@code before} and must be refused.
-     * Also empty for a Query.
-     */
-    public static Optional<Map<Long, List<Address>>> groupsAfter(Config before, ConfigCommand command) {
+    /** A clause that says why {@code command} is not a valid change of {@code before}; empty if it is one. */
+    public static Optional<String> whyInvalid(Config before, ConfigCommand command) {
         return switch (command.getCommandCase()) {
-            case JOIN -> afterJoin(before, command.getJoin());
-            case LEAVE -> afterLeave(before, command.getLeave());
-            case MOVE -> afterMove(before, command.getMove());
-            case QUERY, COMMAND_NOT_SET -> Optional.empty();
+            case JOIN -> whyInvalid(before, command.getJoin());
+            case LEAVE -> whyInvalid(before, command.getLeave());
+            case MOVE -> whyInvalid(before, command.getMove());
+            case QUERY, COMMAND_NOT_SET -> Optional.of("it contains no change");
         };
     }
 
-    private static Optional<Map<Long, List<Address>>> afterJoin(Config before, Join join) {
-        Map<Long, List<Address>> groups = new TreeMap<>(before.groups());
+    private static Optional<String> whyInvalid(Config before, Join join) {
+        Set<Long> gids = new HashSet<>();
         Set<String> addresses = new HashSet<>();
         before.groups().values().forEach(each -> each.forEach(address -> addresses.add(address.text())));
         for (Group group : join.getGroupsList()) {
-            boolean isNewGroup = group.getGid() > 0 && !groups.containsKey(group.getGid());
-            if (!isNewGroup || group.getAddressesCount() == 0 || !claimAddresses(group.getAddressesList(), addresses)) {
-                return Optional.empty();
+            long gid = group.getGid();
+            if (gid <= 0) {
+                return Optional.of("the gid " + gid + " is not positive");
+            } else if (before.groups().containsKey(gid)) {
+                return Optional.of("group " + gid + " has already joined");
+            } else if (!gids.add(gid)) {
+                return Optional.of("it names group " + gid + " twice");
+            } else if (group.getAddressesCount() == 0) {
+                return Optional.of("group " + gid + " has no addresses");
             }
+            for (String address : group.getAddressesList()) {
+                if (address.isBlank()) {
+                    return Optional.of("an address of group " + gid + " is empty or blank");
+                } else if (address.length() > Config.MAX_ADDRESS_LENGTH) {
+                    return Optional.of("an address of group " + gid + " has " + address.length() + " characters");
+                } else if (!addresses.add(address)) {
+                    return Optional.of("the address " + address + " would occur twice in the configuration");
+                }
+            }
+        }
+        return gids.isEmpty() ? Optional.of("it names no group") : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalid(Config before, Leave leave) {
+        Set<Long> gids = new HashSet<>();
+        for (long gid : leave.getGidsList()) {
+            if (!before.groups().containsKey(gid)) {
+                return Optional.of("group " + gid + " is not in the configuration");
+            } else if (!gids.add(gid)) {
+                return Optional.of("it names group " + gid + " twice");
+            }
+        }
+        return gids.isEmpty() ? Optional.of("it names no group") : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalid(Config before, Move move) {
+        if (move.getBucket() < 0 || move.getBucket() >= before.buckets().size()) {
+            return Optional.of("bucket " + move.getBucket() + " does not exist");
+        } else if (!before.groups().containsKey(move.getGid())) {
+            return Optional.of("group " + move.getGid() + " is not in the configuration");
+        }
+        return Optional.empty();
+    }
+
+    /** The groups after {@code command}, which must be valid in {@code before}. */
+    static Map<Long, List<Address>> groupsAfter(Config before, ConfigCommand command) {
+        Map<Long, List<Address>> groups = new TreeMap<>(before.groups());
+        for (Group group : command.getJoin().getGroupsList()) {
             groups.put(group.getGid(), ConfigEncoding.decodeAddresses(group));
         }
-        return join.getGroupsCount() == 0 ? Optional.empty() : Optional.of(groups);
-    }
-
-    /** Adds {@code candidates} to {@code taken}. Returns false if one of them is invalid or already taken. */
-    private static boolean claimAddresses(List<String> candidates, Set<String> taken) {
-        for (String candidate : candidates) {
-            if (candidate.isBlank() || candidate.length() > Config.MAX_ADDRESS_LENGTH || !taken.add(candidate)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static Optional<Map<Long, List<Address>>> afterLeave(Config before, Leave leave) {
-        Map<Long, List<Address>> groups = new TreeMap<>(before.groups());
-        for (long gid : leave.getGidsList()) {
-            if (groups.remove(gid) == null) {
-                return Optional.empty();
-            }
-        }
-        return leave.getGidsCount() == 0 ? Optional.empty() : Optional.of(groups);
-    }
-
-    private static Optional<Map<Long, List<Address>>> afterMove(Config before, Move move) {
-        boolean bucketExists =
-                move.getBucket() >= 0 && move.getBucket() < before.buckets().size();
-        return bucketExists && before.groups().containsKey(move.getGid())
-                ? Optional.of(before.groups())
-                : Optional.empty();
+        command.getLeave().getGidsList().forEach(groups::remove);
+        return groups;
     }
 
     /**

@@ -253,7 +253,7 @@ public final class ConfigHistoryChecker {
      */
     private void checkRefusal(Operation refused) {
         for (long version = refused.latestKnownAtCall; version <= versions.lastKey(); version++) {
-            if (CommandRules.groupsAfter(versions.get(version), refused.command).isEmpty()) {
+            if (CommandRules.whyInvalid(versions.get(version), refused.command).isPresent()) {
                 return;
             }
         }
@@ -267,11 +267,13 @@ public final class ConfigHistoryChecker {
     /** Checks that {@code command} leads from {@code before} to {@code after}. Does not check the version number. */
     public static void checkTransition(Config before, ConfigCommand command, Config after) {
         String description = CommandRules.describe(command) + ", which created version " + after.version();
-        Map<Long, List<Address>> groups = CommandRules.groupsAfter(before, command)
-                .orElseThrow(() -> new Violation(
-                        Property.PROTOCOL,
-                        description + ": the command is invalid and must be refused. The previous version is "
-                                + describe(before) + "."));
+        Optional<String> whyInvalid = CommandRules.whyInvalid(before, command);
+        Violation.unless(
+                whyInvalid.isEmpty(),
+                Property.PROTOCOL,
+                () -> description + ": the command must be refused, because " + whyInvalid.orElseThrow()
+                        + ". The previous version is " + describe(before) + ".");
+        Map<Long, List<Address>> groups = CommandRules.groupsAfter(before, command);
         Violation.unless(
                 after.groups().equals(groups),
                 Property.LINEARIZABILITY,
@@ -293,12 +295,11 @@ public final class ConfigHistoryChecker {
 
     /** Whether {@code command} can lead from {@code before} to {@code after}. The balance of buckets is not checked. */
     private static boolean isPossibleTransition(Config before, ConfigCommand command, Config after) {
-        return CommandRules.groupsAfter(before, command)
-                .filter(groups -> after.groups().equals(groups))
-                .filter(groups -> CommandRules.bucketsAfter(before, command)
-                        .filter(buckets -> !after.buckets().equals(buckets))
-                        .isEmpty())
-                .isPresent();
+        return CommandRules.whyInvalid(before, command).isEmpty()
+                && after.groups().equals(CommandRules.groupsAfter(before, command))
+                && CommandRules.bucketsAfter(before, command)
+                        .map(after.buckets()::equals)
+                        .orElse(true);
     }
 
     /** A configuration as JSON, abbreviated for messages. */

@@ -16,7 +16,6 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
-import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
@@ -240,9 +239,11 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
                 Property.EXACTLY_ONCE,
                 () -> "The reply to " + description + " must be recorded in the client's session, but is not");
         Config before = versions.get(versions.size() - 1);
-        if (bucketsOfReceiver != nBuckets
-                || CommandRules.groupsAfter(before, command).isEmpty()) {
-            expectRefused(description + addressesOf(command), reply, isCommand ? bucketsOfReceiver : nBuckets);
+        Optional<String> whyInvalid = isCommand && bucketsOfReceiver != nBuckets
+                ? Optional.of("the number of buckets has been fixed at " + nBuckets)
+                : CommandRules.whyInvalid(before, command);
+        if (whyInvalid.isPresent()) {
+            expectRefused(description, whyInvalid.get(), reply, isCommand ? bucketsOfReceiver : nBuckets);
         } else {
             expectNewVersion(command, description, reply, before);
         }
@@ -264,25 +265,13 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
                         + " command is " + description + ", but it continued");
     }
 
-    /** The addresses in a Join, which may be the reason why it is invalid. Empty for other commands. */
-    private static String addressesOf(ConfigCommand command) {
-        return command.hasJoin()
-                ? " with the addresses "
-                        + command.getJoin().getGroupsList().stream()
-                                .map(group -> group.getAddressesList().stream()
-                                        .map(address -> FieldText.of(ByteString.copyFromUtf8(address)))
-                                        .toList())
-                                .toList()
-                : "";
-    }
-
-    private void expectRefused(String description, ConfigReply reply, int bucketsOfReceiver) {
+    private void expectRefused(String description, String why, ConfigReply reply, int bucketsOfReceiver) {
         Violation.unless(
                 reply.getError() == ErrorCode.REFUSED && !reply.getMessage().isBlank(),
                 Property.PROTOCOL,
                 Property.CONFIG_HISTORY,
-                () -> description + " is invalid and must be refused with a reason, but the reply is "
-                        + describe(reply));
+                () -> description + " is invalid, because " + why
+                        + ". It must be refused with a reason, but the reply is " + describe(reply));
         Violation.unless(
                 bucketsOfReceiver == nBuckets
                         || (reply.getMessage().contains(Integer.toString(nBuckets))
