@@ -26,6 +26,7 @@ public final class KvRun extends StoreRun {
     /** Name of the optional workload parameter that is 1 if reads must not go through the log. */
     public static final String CHECK_READS_BYPASS_LOG = "readsBypassLog";
 
+    private final LogGrowthChecker logGrowth = new LogGrowthChecker();
     private final Implementations implementations;
     private final ReplicaGroup group;
     private long readIndexCount;
@@ -37,6 +38,7 @@ public final class KvRun extends StoreRun {
         this.group = ReplicaGroup.createObserved(
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
         simulation.addObserver(new StateOracle());
+        simulation.addObserver(logGrowth);
         simulation.addObserver(new Observer() {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {
@@ -66,17 +68,13 @@ public final class KvRun extends StoreRun {
     KvCaller addGraderClient(Address address, long clientId) {
         boolean retries =
                 schedule.workload(RETRY_COMMANDS) != 0 || simulation.nowMicros() >= schedule.faultsEndMicros();
-        return newGraderClient(address, clientId, retries, GraderClient.MISROUTED_PERMILLE);
-    }
-
-    private KvCaller newGraderClient(Address address, long clientId, boolean retries, int misroutedPermille) {
         return new GraderClient<>(
                 simulation,
                 address,
                 new GraderClient.SingleGroup(group.servers(), group::leader),
                 clientId,
                 retries,
-                misroutedPermille);
+                GraderClient.MISROUTED_PERMILLE);
     }
 
     @Override
@@ -90,11 +88,8 @@ public final class KvRun extends StoreRun {
     void checkFinalState() {
         super.checkFinalState();
         if (schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0) {
-            LogGrowthChecker logGrowth = new LogGrowthChecker(simulation, group.monitor());
-            Address reader = new Address("c" + (clients().size() + 2));
-            logGrowth.startReads(newGraderClient(reader, schedule.seed(), /* retries= */ true, 0)::execute);
-            awaitWhileProgressing("a GET has no result", logGrowth::areReadsComplete);
-            logGrowth.checkReadsBypassedLog();
+            logGrowth.checkReadsBypassLog(
+                    group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
         }
     }
 

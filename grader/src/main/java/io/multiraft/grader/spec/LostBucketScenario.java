@@ -9,8 +9,10 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -29,11 +31,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /**
- * A scenario that shows when a group checks the owner of a bucket. A leader accepts a command while its group serves
- * the bucket, but the log already contains a configuration that takes the bucket away.
+ * A scenario that shows when a group checks the owner of a bucket. A leader accepts a Put and a Get while its group
+ * serves the bucket, but the log already contains a configuration that takes the bucket away.
  *
  * <p>This test must also work in step 4A, in which a group adopts only one configuration. Therefore the leader that
- * accepts the command runs in a separate simulation, in which the configuration that takes the bucket away does not
+ * accepts the commands runs in a separate simulation, in which the configuration that takes the bucket away does not
  * exist yet.
  */
 public final class LostBucketScenario {
@@ -44,6 +46,13 @@ public final class LostBucketScenario {
     private final Implementations implementations;
     private final Simulation simulation;
     private final long seed;
+
+    /**
+     * What a leader has passed to its replicated service.
+     *
+     * @param get empty if the leader did not pass the Get as a read
+     */
+    private record AcceptedCommands(ClientRequest put, Optional<ClientRequest> get) {}
 
     /** Prepares the test. */
     public LostBucketScenario(Implementations implementations, long seed) {
@@ -61,16 +70,16 @@ public final class LostBucketScenario {
         return simulation;
     }
 
-    /** Executes the test; throws a violation if the group executes the command. */
+    /** Executes the test; throws a violation if the group executes one of the commands. */
     public void execute() {
         Config initial = Config.initial(3);
         Config owned = config(1, GroupUnderTest.GID);
-        ClientRequest accepted = acceptCommand(List.of(initial, owned));
+        AcceptedCommands accepted = acceptCommands(List.of(initial, owned));
         GroupUnderTest group = boot(simulation, List.of(initial, owned, config(2, OTHER_GID)));
         Server leader = group.leader();
         leader.store().takeExecutions();
         leader.replica().takeApplied();
-        group.log().append(accepted.command(), Optional.of(accepted));
+        group.log().append(accepted.put().command(), Optional.of(accepted.put()));
         long index = group.log().lastIndex();
         await(simulation, () -> leader.replica().appliedIndex() >= index);
         String facts =
@@ -87,32 +96,42 @@ public final class LostBucketScenario {
                         isWrongGroup(result.reply()),
                         Property.SINGLE_OWNER,
                         () -> facts + ", but " + leader.address() + " replies with another result"));
+        accepted.get()
+                .ifPresent(get -> Violation.unless(
+                        isWrongGroup(leader.replica().executeRead(get)),
+                        Property.SINGLE_OWNER,
+                        () -> "When a leader accepted GET " + KEY + ", its group served the bucket. But before the read"
+                                + " is executed, the group adopts version 2 of the configuration, with which it loses"
+                                + " the bucket. So the application's read must return WRONG_GROUP, but on "
+                                + leader.address() + " it returns another result"));
     }
 
-    /**
-     * Lets a leader accept a client's command, and returns the request that the leader passes to its replicated
-     * service.
-     */
-    private ClientRequest acceptCommand(List<Config> history) {
+    /** Lets a leader accept a Put and a Get. */
+    private AcceptedCommands acceptCommands(List<Config> history) {
         Simulation earlier = newSimulation();
         GroupUnderTest group = boot(earlier, history);
+        Server leader = group.leader();
         group.delayCommits(true);
-        ShardRequest put = ShardRequest.newBuilder()
-                .setClientId(101)
-                .setSequence(1)
-                .setCommand(KvCommand.newBuilder()
-                        .setOperation(Operation.PUT)
-                        .setKey(ByteString.copyFromUtf8(KEY))
-                        .setValue(ByteString.copyFromUtf8("v")))
-                .build();
-        earlier.addScriptedPeer(new Address("client"))
-                .send(group.leader().address(), ShardKvServiceGrpc.getDoCommandMethod(), put);
+        ScriptedPeer client = earlier.addScriptedPeer(new Address("client"));
+        send(client, leader, 101, KvCommands.command(Operation.PUT, KEY, "v"));
         await(earlier, () -> findClientCommand(group.log()).isPresent());
-        return findClientCommand(group.log())
+        ClientRequest put = findClientCommand(group.log())
                 .orElseThrow(() -> new Violation(
                         Property.LIVENESS,
                         "The leader of a group that owns all buckets does not submit PUT " + KEY
                                 + " to the replicated service"));
+        send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
+        await(earlier, () -> leader.replica().lastRead().isPresent());
+        return new AcceptedCommands(put, leader.replica().lastRead());
+    }
+
+    private static void send(ScriptedPeer client, Server server, long clientId, KvCommand command) {
+        ShardRequest request = ShardRequest.newBuilder()
+                .setClientId(clientId)
+                .setSequence(1)
+                .setCommand(command)
+                .build();
+        client.send(server.address(), ShardKvServiceGrpc.getDoCommandMethod(), request);
     }
 
     private static Optional<ClientRequest> findClientCommand(ScriptedLog log) {

@@ -88,6 +88,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     private final Set<Long> pendingConfigs = new HashSet<>();
 
     private final List<PendingRead> pendingReads = new ArrayList<>();
+    private Optional<ClientRequest> lastRead = Optional.empty();
 
     /**
      * Creates a replica that continues with a stored state.
@@ -162,6 +163,16 @@ final class ScriptedReplica<C> implements ReplicatedService {
         return taken;
     }
 
+    /** The last request that was passed to {@link #read}. */
+    Optional<ClientRequest> lastRead() {
+        return lastRead;
+    }
+
+    /** Lets the application execute a read on the current state, and returns its reply. */
+    ByteString executeRead(ClientRequest request) {
+        return application.read(application.decode(request.command()), state);
+    }
+
     // ---- requests ---------------------------------------------------------------------------------------------------
 
     @Override
@@ -199,6 +210,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
 
     @Override
     public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
+        lastRead = Optional.of(request);
         if (readsUseLog || role != Role.LEADER) {
             submit(request, onOutcome);
             return;
@@ -288,10 +300,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
             if (read.index() <= appliedIndex) {
                 pendingReads.remove(read);
                 if (pending.containsKey(read.id())) {
-                    complete(
-                            read.id(),
-                            new Outcome.Replied(application.read(
-                                    application.decode(read.request().command()), state)));
+                    complete(read.id(), new Outcome.Replied(executeRead(read.request())));
                 }
             }
         }
