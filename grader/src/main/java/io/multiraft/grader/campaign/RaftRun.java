@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 /**
  * A run of a Raft group that follows a random schedule. After all faults have ended, the group must elect a leader
  * within a limited virtual time. From step 1B on, commands are proposed while there are faults, and new ones must be
- * committed after the faults. Some runs end with the failure of the leader, which the other servers must replace.
+ * committed after the faults. Some runs end with the failure of the leader, after which the other servers must recover,
+ * too.
  */
 public final class RaftRun extends ScheduledRun {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
@@ -189,17 +190,28 @@ public final class RaftRun extends ScheduledRun {
         }
     }
 
-    /** A group in which only one server can lead would avoid the changes of leader that the faults should cause. */
+    /**
+     * Stops the leader; the other servers must recover without it. A group that works only with one leader, or only
+     * with all servers, would avoid the situations that the faults should cause.
+     */
     private void checkFailover(Address leader) {
         long term = group.monitor().leaderTerm();
         simulation.powerOff(simulation.node(leader), 0);
-        simulation.runUntil(
-                simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS,
-                () -> group.monitor().leaderTerm() > term);
-        if (group.monitor().leaderTerm() == term) {
-            throw stallViolation(leader + ", the leader of term " + term + ", has been down for "
-                    + PROGRESS_TIMEOUT_MICROS / 1_000_000 + " s. All other servers can reach each other, but they"
-                    + " have not elected a leader.");
+        acceptedAfterFaults.clear();
+        long deadline = simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS;
+        boolean mustCommit = schedule.workload(MUST_COMMIT) != 0;
+        while (mustCommit ? !isFinalCommandApplied() : group.monitor().leaderTerm() == term) {
+            if (simulation.nowMicros() >= deadline) {
+                throw stallViolation(leader + ", the leader of term " + term + ", has been down for "
+                        + PROGRESS_TIMEOUT_MICROS / 1_000_000 + " s. All other servers can reach each other, but they "
+                        + (group.monitor().leaderTerm() == term
+                                ? "have not elected a leader."
+                                : "have not applied a new command."));
+            }
+            if (mustCommit && !isFinalCommandAccepted()) {
+                proposeFinalCommand();
+            }
+            simulation.runUntil(simulation.nowMicros() + POLL_INTERVAL_MICROS);
         }
     }
 
@@ -223,7 +235,11 @@ public final class RaftRun extends ScheduledRun {
         if (schedule.workload(MUST_COMMIT) == 0) {
             return group.servers().size() == 1 || (group.leader().isPresent() && isElectionOver());
         }
-        return acceptedAfterFaults.stream().anyMatch(proposals::isApplied) && group.isCaughtUp();
+        return isFinalCommandApplied() && group.isCaughtUp();
+    }
+
+    private boolean isFinalCommandApplied() {
+        return acceptedAfterFaults.stream().anyMatch(proposals::isApplied);
     }
 
     /** Whether no election has started since the last leader was elected. False in the first 2 s after the faults. */
