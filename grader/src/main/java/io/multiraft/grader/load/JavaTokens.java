@@ -15,7 +15,7 @@ public final class JavaTokens {
     private static final Pattern TOKEN = Pattern.compile(
             "(?<space>\\s*+)(?<text>//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\"(?:[^\"\\\\]|\\\\.|\"(?!\"\"))*+(?:\"\"\")?"
                     + "|\"(?:[^\"\\\\\n]|\\\\.)*+\"?"
-                    + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|[\\p{L}\\p{N}_$]++|.)?",
+                    + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+|.)?",
             Pattern.DOTALL);
 
     /**
@@ -28,7 +28,7 @@ public final class JavaTokens {
     public record Token(int line, String spaceBefore, String text) {
         /** Whether this is a keyword or an identifier. */
         public boolean isName() {
-            return !text.isEmpty() && Character.isJavaIdentifierStart(text.charAt(0));
+            return !text.isEmpty() && Character.isJavaIdentifierStart(text.codePointAt(0));
         }
 
         /** Whether this is written for people: a comment or a string. */

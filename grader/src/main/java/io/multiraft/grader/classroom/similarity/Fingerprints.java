@@ -31,6 +31,8 @@ final class Fingerprints {
     /** Matches a Unicode escape (JLS 3.3), or a pair of backslashes, which cannot begin such an escape. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u++(\\p{XDigit}{4}))");
 
+    private static final Pattern IGNORABLE = Pattern.compile("\\p{javaIdentifierIgnorable}");
+
     private final Map<Long, Place> places = new HashMap<>();
 
     /** The file and the lines that a fingerprint covers. */
@@ -70,11 +72,12 @@ final class Fingerprints {
         boolean isInImport = false;
         String previousText = "";
         for (Token token : JavaTokens.of(decoded(source))) {
-            String text = token.text();
+            // the compiler ignores these characters, but only in names
+            String text = token.isName() ? IGNORABLE.matcher(token.text()).replaceAll("") : token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");
             if (!isInImport && !isIgnored && !text.equals("@") && !previousText.equals("@")) {
-                normalized.add(token.withText(normalized(token)));
+                normalized.add(token.withText(normalized(token.withText(text))));
             }
             isInImport &= !text.equals(";");
             previousText = text;
@@ -92,8 +95,7 @@ final class Fingerprints {
                         escape.group(1) == null
                                 ? escape.group()
                                 : Character.toString(Integer.parseInt(escape.group(1), 16))))
-                .replaceAll("\r\n?", "\n")
-                .replaceAll("\\p{javaIdentifierIgnorable}", ""); // the compiler ignores these characters in names
+                .replaceAll("\r\n?", "\n");
     }
 
     private static String normalized(Token token) {

@@ -54,6 +54,7 @@ class FingerprintsTest {
     void invisibleCharactersAndEscapedQuotesDoNotHideACopy() {
         Set<Long> original = fingerprints(ORIGINAL, Set.of());
         assertThat(fingerprints(COPY.replace("o", "o\\u200b"), Set.of())).isEqualTo(original);
+        assertThat(fingerprints("/* *\\u200b/ \"\"\" */" + COPY, Set.of())).isEqualTo(original);
         String textBlock = "class A { String s = \"\"\"\n\\\"\"\" /* \"\"\"; }\n";
         assertThat(fingerprints(textBlock + COPY, Set.of())).containsAnyElementsOf(original);
     }
