@@ -26,7 +26,7 @@ public final class KvRun extends StoreRun {
     /** Name of the optional workload parameter that is 1 if reads must not go through the log. */
     public static final String CHECK_READS_BYPASS_LOG = "readsBypassLog";
 
-    private final LogGrowthChecker logGrowth = new LogGrowthChecker();
+    private final LogGrowthChecker logGrowth;
     private final Implementations implementations;
     private final ReplicaGroup group;
     private long readIndexCount;
@@ -37,6 +37,7 @@ public final class KvRun extends StoreRun {
         this.implementations = implementations;
         this.group = ReplicaGroup.createObserved(
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
+        this.logGrowth = new LogGrowthChecker(group.servers());
         simulation.addObserver(new StateOracle());
         simulation.addObserver(logGrowth);
         simulation.addObserver(new Observer() {

@@ -6,7 +6,6 @@ import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
-import io.multiraft.grader.check.kv.LogGrowthChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.KvHarness;
@@ -147,14 +146,6 @@ public final class KvCluster extends ServerGroup {
     /** Fails the run unless the history so far is linearizable. */
     public void expectLinearizable() {
         historyChecker.checkLinearizable();
-    }
-
-    /** Sends some reads, and fails the run if they go through the log. There must be no faults. */
-    public void expectReadsBypassLog() {
-        LogGrowthChecker checker = new LogGrowthChecker(simulation, group.monitor());
-        checker.startReads(graderClient(random().nextLong(), /* retries= */ true)::execute);
-        await(Duration.ofSeconds(10), checker::areReadsComplete);
-        checker.checkReadsBypassedLog();
     }
 
     /** Fails the run unless the server's applied index was above 0 directly after its latest boot. */

@@ -3,19 +3,37 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.campaign.ConfigRun;
+import io.multiraft.grader.campaign.ConfigSchedules;
+import io.multiraft.grader.campaign.KvProfile;
+import io.multiraft.grader.campaign.KvRun;
+import io.multiraft.grader.campaign.KvSchedules;
+import io.multiraft.grader.campaign.RaftProfile;
+import io.multiraft.grader.campaign.RaftRun;
+import io.multiraft.grader.campaign.RaftSchedules;
+import io.multiraft.grader.campaign.ScheduledRun;
+import io.multiraft.grader.campaign.ShardProfile;
+import io.multiraft.grader.campaign.ShardRun;
+import io.multiraft.grader.campaign.ShardSchedules;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.tests.hidden.HiddenExample;
+import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.service.Application;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +74,30 @@ class SecretsOfTestsTest {
                         .message())
                 .contains("kept");
         assertThat(kept).hasNoSuppressedExceptions();
+    }
+
+    @Test
+    void noMessageOfARandomRunContainsItsSeed() {
+        Path home = Path.of(System.getProperty("lab.home"));
+        long seed = SimRandom.FIRST_SECRET_SEED + 123_456_789;
+        ByteString field = KvRequest.newBuilder().setClientId(seed).build().toByteString();
+        String encodedSeed = field.substring(1).toString(StandardCharsets.ISO_8859_1);
+        Implementations reference = new Implementations(
+                new LayerCompiler(home).compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
+        for (ScheduledRun run : List.of(
+                new RaftRun(new RaftSchedules(RaftProfile.COMPACTION).scheduleFor(seed), reference.raft()),
+                new KvRun(new KvSchedules(KvProfile.READS).scheduleFor(seed), reference),
+                new ConfigRun(new ConfigSchedules(true).scheduleFor(seed), reference),
+                new ShardRun(new ShardSchedules(ShardProfile.GARBAGE_COLLECTION).scheduleFor(seed), reference))) {
+            run.simulation().addObserver(new Observer() {
+                @Override
+                public void onDeliver(Message message) {
+                    assertThat(message.payload().toString(StandardCharsets.ISO_8859_1))
+                            .doesNotContain(encodedSeed);
+                }
+            });
+            run.execute();
+        }
     }
 
     @Test

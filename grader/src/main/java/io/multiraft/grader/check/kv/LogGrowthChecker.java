@@ -7,21 +7,30 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import java.util.List;
 
 /**
  * Checks that reads do not go through the log. It compares the number of entries with the number of requests, so it
- * does not depend on how a service encodes its entries.
+ * does not depend on how a service encodes its entries. Requests between servers do not count, so in a run that has
+ * only clients of the grader, the code under test cannot raise the limit.
  */
 public final class LogGrowthChecker implements Observer {
     /** A leader may append a no-op when it is elected, and its service may propose another one. */
     private static final int MAX_NO_OPS_PER_TERM = 2;
 
+    private final List<Address> servers;
     private long readRequests;
     private long writeRequests;
 
+    /** Creates a checker for a group of servers. */
+    public LogGrowthChecker(List<Address> servers) {
+        this.servers = servers;
+    }
+
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply() || !message.methodName().equals("DoCommand")) {
+        if (message.isReply() || !message.methodName().equals("DoCommand") || servers.contains(message.from())) {
             return;
         }
         if (message.parse(KvRequest.parser()).getCommand().getOperation() == Operation.GET) {
@@ -42,7 +51,7 @@ public final class LogGrowthChecker implements Observer {
                 Property.SIZE_BUDGET,
                 () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
                         + " entries were committed, although the servers received only " + writeRequests
-                        + " write requests, including duplicates. Read requests: " + readRequests
+                        + " write requests from clients, including duplicates. Read requests: " + readRequests
                         + ". Terms with a leader: " + termsWithLeader + ".");
     }
 }

@@ -449,6 +449,15 @@ final class Lab2ReadTests {
                             + '"');
             cluster.awaitAllCaughtUp();
         }
-        cluster.expectReadsBypassLog();
+        StoreClient reader = cluster.retryingClient();
+        long committed = cluster.commitIndex();
+        for (int i = 0; i < 20; i++) {
+            reader.expectValue("k", "4", Property.LINEARIZABILITY, "it was put last");
+        }
+        long newEntries = cluster.commitIndex() - committed;
+        cluster.expect(
+                newEntries < 10,
+                Property.SIZE_BUDGET,
+                "Reads must write nothing to the log, but " + newEntries + " entries were committed during 20 reads");
     }
 }
