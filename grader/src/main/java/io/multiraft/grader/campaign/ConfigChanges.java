@@ -42,7 +42,6 @@ final class ConfigChanges {
     void createFirstConfig() {
         boolean all = schedule.workload(ShardRun.CHANGE_INTERVAL) == 0;
         system.executeAndWait(ConfigCommands.join(system.addresses(all ? gids : randomSubset(gids))));
-        system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
     }
 
     /**
@@ -64,12 +63,10 @@ final class ConfigChanges {
 
     private void execute(ConfigCommand command) {
         isChangePending = true;
-        system.execute(
-                command,
-                changed -> system.execute(ConfigCommands.query(ConfigCommands.LATEST), found -> {
-                    isChangePending = false;
-                    scheduleNextChange();
-                }));
+        system.execute(command, result -> {
+            isChangePending = false;
+            scheduleNextChange();
+        });
     }
 
     /** Whether no change is in progress. */
@@ -91,7 +88,6 @@ final class ConfigChanges {
                 absent = List.of(joined.get(0));
             }
             system.executeAndWait(ConfigCommands.join(system.addresses(randomSubset(absent))));
-            system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
         }
     }
 
@@ -103,7 +99,6 @@ final class ConfigChanges {
             system.executeAndWait(ConfigCommands.joinWithoutRebalance(system.addresses(List.of(gid))));
         }
         system.executeAndWait(ConfigCommands.move(bucket, gid));
-        system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
     }
 
     private List<Long> joinedGids() {

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClientOptions;
+import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -70,6 +71,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public record Topology(int configServers, List<Long> gids, int groupSize, int nBuckets) {}
 
+    private static final Address ADMIN = new Address("admin");
+
     private final Simulation simulation;
     private final Implementations implementations;
     private final Topology topology;
@@ -77,7 +80,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final ReplicaGroup configServers;
     private final Map<Long, ReplicaGroup> groups = new TreeMap<>();
     private final Map<Address, Long> gidByServer = new HashMap<>();
-    private final KnownConfigs configs = new KnownConfigs();
+    private final KnownConfigs configs = new KnownConfigs(ADMIN);
     private final TrackedKeys trackedKeys;
     private final WrittenRecords writtenRecords;
     private final BucketOracle bucketOracle;
@@ -151,7 +154,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                                 configServers.servers(),
                                 ServiceOptions.DEFAULT,
                                 topology.nBuckets())));
-        admin = ClientNode.ofConfigServers(simulation, new Address("admin"), configServers.servers());
+        admin = ClientNode.ofConfigServers(simulation, ADMIN, configServers.servers());
         statusClient = simulation.addScriptedPeer(new Address("status"));
     }
 
@@ -172,14 +175,18 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     /** Adds a client under test. */
     public KvCaller addClient(Address address, KvClientOptions clientOptions) {
-        return ClientNode.ofStore(
+        var client = ClientNode.ofStore(
                 simulation,
                 address,
                 () -> implementations
                         .shardClient()
                         .create(
                                 new RetryingConfigClient(configServers.servers(), ConfigClientOptions.DEFAULT),
-                                clientOptions))::execute;
+                                clientOptions));
+        return (command, onResult) -> {
+            trackedKeys.track(command);
+            client.execute(command, onResult);
+        };
     }
 
     // ---- requests of the grader's clients -------------------------------------------------------------------------
@@ -204,6 +211,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     @Override
     public ShardRequest request(long clientId, long sequenceNumber, KvCommand command) {
+        trackedKeys.track(command);
         return ShardRequest.newBuilder()
                 .setClientId(clientId)
                 .setSequence(sequenceNumber)
@@ -273,9 +281,18 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     // ---- configuration changes --------------------------------------------------------------------------------------
 
-    /** Sends a command to the config servers. */
+    /**
+     * Sends a command to the config servers. If it creates a version, this version is queried before {@code onResult}
+     * is called, so that {@link #configs} knows it even if no group asks for it.
+     */
     public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
-        admin.execute(command, onResult);
+        admin.execute(command, result -> {
+            if (result instanceof ConfigResult.Changed changed) {
+                admin.execute(ConfigCommands.query(changed.version()), found -> onResult.accept(result));
+            } else {
+                onResult.accept(result);
+            }
+        });
     }
 
     /** Sends a command to the config servers and waits for its result. */

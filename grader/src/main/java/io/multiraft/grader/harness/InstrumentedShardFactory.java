@@ -104,7 +104,7 @@ final class InstrumentedShardFactory implements ShardFactory {
                 return super.execute(command, state);
             }
             Map<ByteString, ExecutedWrite.StoredValue> before = new LinkedHashMap<>();
-            keys.trackAndListBucket(command.getKey()).forEach(key -> before.put(key, storedValue(key, state)));
+            keys.inSameBucket(command.getKey()).forEach(key -> before.put(key, storedValue(key, state)));
             keyBeingWritten =
                     command.getOperation() == Operation.DELETE ? Optional.empty() : Optional.of(command.getKey());
             ExecutionResult result = super.execute(command, state);

@@ -3,11 +3,12 @@ package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.service.StateReader;
+import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
+import io.multiraft.storage.StoredRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public final class WrittenRecords {
     }
 
     private final TrackedKeys keys;
-    private final Map<ByteString, Versions> byStateKey = new LinkedHashMap<>();
+    private final Map<ByteString, Versions> byStateKey = new HashMap<>();
 
     /** Creates an object without records; {@code keys} maps the keys of clients to buckets. */
     public WrittenRecords(TrackedKeys keys) {
@@ -51,13 +52,16 @@ public final class WrittenRecords {
      */
     ByteString findIn(StateReader state) {
         List<ByteString> result = new ArrayList<>();
-        byStateKey.forEach((stateKey, versions) -> {
-            if (versions.buckets.size() == 1) {
-                state.get(stateKey)
-                        .map(value -> versions.clientKeyByValueHash.get(hash(value)))
+        // asking for each key would tell the server what other servers have written
+        try (Cursor records = state.scan(ByteString.EMPTY, ByteString.EMPTY)) {
+            while (records.hasNext()) {
+                StoredRecord record = records.next();
+                Optional.ofNullable(byStateKey.get(record.key()))
+                        .filter(versions -> versions.buckets.size() == 1)
+                        .map(versions -> versions.clientKeyByValueHash.get(hash(record.value())))
                         .ifPresent(key -> result.add(Keys.ofLong(key.size()).concat(key)));
             }
-        });
+        }
         return ByteString.copyFrom(result);
     }
 

@@ -159,7 +159,7 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Submits a configuration change without waiting for its result. */
     public void submit(ConfigCommand command) {
-        system.execute(command, result -> system.execute(ConfigCommands.query(ConfigCommands.LATEST), found -> {}));
+        system.execute(command, result -> {});
     }
 
     /** Executes a command and checks its effect: config servers that ignored it would leave nothing to test. */
@@ -171,7 +171,6 @@ public final class ShardCluster extends SystemUnderTest {
                 Property.PROTOCOL,
                 () -> "A valid command to the config servers must create a new version, but the result was "
                         + ResultText.of(result));
-        system.executeAndWait(ConfigCommands.query(ConfigCommands.LATEST));
         long version = ((ConfigResult.Changed) result).version();
         ConfigHistoryChecker.checkTransition(config(version - 1), command, config(version));
     }

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.multiraft.service.StateReader;
 import io.multiraft.storage.Cursor;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.MemoryStorage;
+import io.multiraft.storage.WriteBatch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +24,14 @@ class WrittenRecordsTest {
     private record MapReader(Map<ByteString, ByteString> content) implements StateReader {
         @Override
         public Optional<ByteString> get(ByteString key) {
-            return Optional.ofNullable(content.get(key));
+            throw new AssertionError("a server must not learn the keys that other servers have written");
         }
 
         @Override
         public Cursor scan(ByteString from, ByteString to) {
-            throw new UnsupportedOperationException();
+            MemoryStorage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
+            content.forEach((key, value) -> storage.write(Durability.RELAXED, WriteBatch.put("data", key, value)));
+            return storage.scan("data", from, to);
         }
 
         @Override

@@ -9,13 +9,17 @@ import io.multiraft.grader.harness.TrackedKeys;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +34,8 @@ import java.util.function.Function;
  * <p>The first server that applies an entry represents its group. A group sends a bucket to the new owner only after
  * one of its servers has applied all writes to the bucket. The oracle therefore sees the writes of all groups to a
  * bucket in a single order. Each write must take effect once, in the group that owns the bucket, and must find the data
- * that the earlier writes have left.
+ * that the earlier writes have left. Only this group, or one to which it has sent the bucket, may acknowledge the
+ * write.
  *
  * <p>All writes in a run must have different values.
  */
@@ -90,6 +95,9 @@ public final class BucketOracle implements Observer {
 
     private record WrittenValue(ByteString key, ByteString value) {}
 
+    private static final String DO_COMMAND =
+            ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
+
     private final KnownConfigs configs;
     private final TrackedKeys keys;
     private final Function<Address, Optional<Long>> groupOf;
@@ -143,8 +151,8 @@ public final class BucketOracle implements Observer {
     }
 
     /**
-     * Records which chunks are sent. Once a group has sent a chunk of a bucket, it must not write to this bucket until
-     * it owns the bucket again.
+     * Checks replies to clients, and records which chunks are sent. Once a group has sent a chunk of a bucket, it must
+     * not write to this bucket until it owns the bucket again.
      */
     @Override
     public void onSend(Message message) {
@@ -155,7 +163,39 @@ public final class BucketOracle implements Observer {
             }
         } else if (message.methodName().equals("Push") && !message.isReply()) {
             recordSentChunk(message.from(), message.parse(PushRequest.parser()).getChunk());
+        } else if (message.method().equals(DO_COMMAND) && message.isReply()) {
+            groupOf.apply(message.from()).ifPresent(gid -> checkReply(message, gid));
         }
+    }
+
+    /** A group may acknowledge a write that it has executed, or a duplicate that it knows from a received session. */
+    private void checkReply(Message reply, long gid) {
+        KvCommand command = reply.request().parse(ShardRequest.parser()).getCommand();
+        if (!hasUniqueValue(command) || reply.parse(KvReply.parser()).getError() != ErrorCode.OK) {
+            return;
+        }
+        AppliedWrite write = writes.get(new WrittenValue(command.getKey(), command.getValue()));
+        Violation.unless(
+                write != null,
+                Property.LINEARIZABILITY,
+                Property.EXACTLY_ONCE,
+                () -> reply.from() + " replied OK to " + describe(command)
+                        + ", but no server has executed this command with the store of lab 2.");
+        int bucketId = keys.bucketOf(command.getKey());
+        Violation.unless(
+                write.gid() == gid
+                        || buckets.get(bucketId).sentVersionByGroup.getOrDefault(write.gid(), 0L)
+                                > write.configVersion(),
+                Property.SINGLE_OWNER,
+                Property.HANDOVER,
+                () -> reply.from() + " of group " + gid + " replied OK to " + describe(command) + ". But " + write
+                        + " executed this command, and has not sent a chunk of bucket " + bucketId + " since then. "
+                        + configs.describeOwners(bucketId, write.configVersion()));
+    }
+
+    private static boolean hasUniqueValue(KvCommand command) {
+        return (command.getOperation() == Operation.PUT || command.getOperation() == Operation.APPEND)
+                && !command.getValue().isEmpty();
     }
 
     private void recordSentChunk(Address server, Chunk chunk) {
@@ -217,16 +257,16 @@ public final class BucketOracle implements Observer {
         checkTakesEffectOnce(write, bucketId, command);
         AppliedWrite ownedWrite = checkOwnership(write, bucketId, bucket, command);
         checkContent(ownedWrite, bucketId, bucket, execution);
+        if (hasUniqueValue(command)) {
+            writes.put(new WrittenValue(command.getKey(), command.getValue()), ownedWrite);
+        }
         bucket.lastWrite = Optional.of(ownedWrite);
         bucket.content.put(command.getKey(), execution.after());
         bucket.lastWriteByKey.put(command.getKey(), ownedWrite);
     }
 
     private void checkTakesEffectOnce(AppliedWrite write, int bucketId, KvCommand command) {
-        if (command.getOperation() == Operation.DELETE || command.getValue().isEmpty()) {
-            return;
-        }
-        AppliedWrite earlier = writes.putIfAbsent(new WrittenValue(command.getKey(), command.getValue()), write);
+        AppliedWrite earlier = writes.get(new WrittenValue(command.getKey(), command.getValue()));
         if (earlier != null) {
             throw new Violation(
                     Property.EXACTLY_ONCE,

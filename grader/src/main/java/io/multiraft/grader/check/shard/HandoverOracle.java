@@ -69,6 +69,12 @@ public final class HandoverOracle implements Observer {
     /** Checks that the group of {@code server} has received each bucket that it serves according to {@code status}. */
     public void checkServedBuckets(Address server, StatusReply status) {
         long gid = groupOf.apply(server).orElseThrow();
+        Violation.unless(
+                status.getConfigVersion() <= configs.latestVersion(),
+                Property.PROTOCOL,
+                () -> "The Status of " + server + " shows version " + status.getConfigVersion()
+                        + " of the configuration, but the newest version that the config servers have sent is "
+                        + configs.latestVersion() + ".");
         for (BucketState bucket : status.getBucketsList()) {
             if (bucket.getStatus() == BucketStatus.SERVING) {
                 configs.lastTransfer(bucket.getBucket(), status.getConfigVersion())

@@ -3,12 +3,16 @@ package io.multiraft.grader.check.shard;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
+import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +22,7 @@ import java.util.stream.IntStream;
 
 /**
  * Collects the configurations that config servers have sent. A configuration that was never sent can only be known to
- * the config servers.
+ * the config servers. Only the administrator may change the configuration, so that the test knows all versions.
  */
 public final class KnownConfigs implements Observer {
     /** A bucket moves from the group {@code fromGid} to another group, {@code toGid}. */
@@ -29,14 +33,30 @@ public final class KnownConfigs implements Observer {
     private static final int MAX_LISTED_OWNERS = 8;
 
     private final TreeMap<Long, Config> versions = new TreeMap<>();
+    private final Address admin;
+
+    /** Creates an observer; {@code admin} is the client that sends the changes of the test. */
+    public KnownConfigs(Address admin) {
+        this.admin = admin;
+    }
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply() && message.method().equals(METHOD)) {
+        if (!message.method().equals(METHOD)) {
+            return;
+        }
+        if (message.isReply()) {
             ConfigReply reply = message.parse(ConfigReply.parser());
             if (reply.hasConfig()) {
                 add(ConfigEncoding.decode(reply.getConfig()));
             }
+        } else if (!message.from().equals(admin)) {
+            ConfigCommand command = message.parse(ConfigRequest.parser()).getCommand();
+            Violation.unless(
+                    command.hasQuery(),
+                    Property.PROTOCOL,
+                    () -> message.from() + " sends a command other than a Query to the config servers: "
+                            + CommandRules.describe(command) + ". Only an administrator may change the configuration.");
         }
     }
 
