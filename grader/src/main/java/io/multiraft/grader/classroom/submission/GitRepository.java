@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,9 +57,9 @@ final class GitRepository {
 
     /** Whether {@code folder} contains the data of a Git repository, as {@code .git} does. */
     static boolean isRepository(Path folder) {
-        return Files.isRegularFile(folder.resolve("HEAD"))
-                && Files.isDirectory(folder.resolve("objects"))
-                && Files.isDirectory(folder.resolve("refs"));
+        // following a link would tell a student whether its target exists
+        return Stream.of("HEAD", "objects", "refs")
+                .allMatch(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
     /** Adds the source files in the last commit of the current branch to {@code sources}. */

@@ -17,6 +17,9 @@ import java.util.Objects;
 
 /** Reads the source files of a submission: a folder, an archive, or a Git repository without a working tree. */
 final class SubmissionReader {
+    /** Stands for each byte of a path that cannot be decoded. */
+    private static final String REPLACEMENT_CHARACTER = "\uFFFD";
+
     private SubmissionReader() {}
 
     /**
@@ -30,7 +33,7 @@ final class SubmissionReader {
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
         } else if (Files.isRegularFile(path)) {
-            ArchiveProcess.read(path, sources);
+            ArchiveProcess.read(requireValidEncoding(path), sources);
         } else { // reading a named pipe would block forever
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a special file");
         }
@@ -60,13 +63,26 @@ final class SubmissionReader {
             throw new UncheckedIOException(e);
         }
         if (sources.isEmpty() && !content.repositories.isEmpty()) {
-            GitRepository.readLastCommit(content.repositories.get(0), sources);
+            GitRepository.readLastCommit(requireValidEncoding(content.repositories.get(0)), sources);
         } else if (sources.isEmpty() && content.archives.size() == 1) {
-            ArchiveProcess.read(content.archives.get(0), sources);
+            ArchiveProcess.read(requireValidEncoding(content.archives.get(0)), sources);
         } else if (sources.isEmpty() && content.archives.size() > 1) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE, "the submission consists of several archives; hand in only one");
         }
+    }
+
+    /**
+     * Other processes receive a path as text. If the path contains bytes that are not valid text, they would open
+     * another file than the one that was checked.
+     */
+    private static Path requireValidEncoding(Path path) throws RejectedSubmissionException {
+        if (path.toString().contains(REPLACEMENT_CHARACTER)) {
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE,
+                    "the name of an archive or folder has an unknown encoding; use only ASCII characters in it");
+        }
+        return path;
     }
 
     /** Finds the files in a folder. It does not follow symbolic links. */

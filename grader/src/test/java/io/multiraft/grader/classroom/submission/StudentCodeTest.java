@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import java.io.IOException;
@@ -180,6 +181,27 @@ class StudentCodeTest {
         assertRejected(Reason.UNREADABLE, "also that of a folder");
         zip("eve.zip", StandardCharsets.UTF_8, "\033[2J/A.java", SOURCE, "b/A.java", SOURCE);
         assertRejected(Reason.UNREADABLE, "in ?[2J/ and b/");
+    }
+
+    @Test
+    void aNameThatCannotBeDecodedDoesNotLeadToTheArchiveOfAnotherStudent() throws Exception {
+        zip(".bob.zip", StandardCharsets.UTF_8, USUAL_FOLDER + "MyRaft.java", SOURCE);
+        String script = "echo PK > $(printf '\\377').zip && ln -s ../.bob.zip $(printf '\\357\\277\\275').zip";
+        Process shell = new ProcessBuilder("/bin/sh", "-c", script)
+                .directory(Files.createDirectory(submissions.resolve("eve")).toFile())
+                .start();
+        assumeTrue(shell.waitFor() == 0, "the file system accepts any bytes in names");
+        assertRejected(Reason.UNREADABLE, "unknown encoding");
+    }
+
+    @Test
+    void aRepositoryCannotFindOutWhetherTheTargetOfALinkExists() throws IOException {
+        Files.createDirectories(submissions.resolve("eve/objects"));
+        Files.createDirectories(submissions.resolve("eve/refs"));
+        Files.createSymbolicLink(submissions.resolve("eve/HEAD"), folder.resolve("target"));
+        assertRejected(Reason.UNREADABLE, "refers to files outside of it");
+        Files.createFile(folder.resolve("target"));
+        assertRejected(Reason.UNREADABLE, "refers to files outside of it");
     }
 
     @Test
