@@ -61,6 +61,11 @@ final class IsolatedWorkers implements Workers {
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
         }
+        // such code could carry what it learns in a hidden test into a public one, for example by waiting for the clock
+        Optional<String> nondeterminism = scanResults.nondeterminism(request.classes());
+        if (request.test().hidden() && nondeterminism.isPresent()) {
+            return new RunOutcome.FailedOutsideRun(Property.DETERMINISM, nondeterminism.get());
+        }
         ProcessKind kind = ProcessKind.of(request);
         SubmissionProcess process = takeProcess(kind);
         SubmissionRecord record = new SubmissionRecord(process);

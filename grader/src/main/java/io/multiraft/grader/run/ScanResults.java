@@ -35,16 +35,21 @@ final class ScanResults {
      * returned unchanged.
      */
     RunOutcome checkDeterminism(CompiledLayers classes, RunOutcome outcome) {
+        Optional<String> nondeterminism = nondeterminism(classes);
+        boolean runsDiffer =
+                outcome instanceof RunOutcome.FailedOutsideRun && outcome.property() == Property.DETERMINISM;
+        if (nondeterminism.isEmpty() || !(outcome.hasPassed() || runsDiffer)) {
+            return outcome;
+        }
+        return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, nondeterminism.get());
+    }
+
+    /** Names a place where {@code classes} are not deterministic; empty if the scan has found none. */
+    Optional<String> nondeterminism(CompiledLayers classes) {
         List<String> uses = findings(classes)
                 .flatMap(each -> each.nondeterministic().stream())
                 .toList();
-        boolean runsDiffer =
-                outcome instanceof RunOutcome.FailedOutsideRun && outcome.property() == Property.DETERMINISM;
-        if (uses.isEmpty() || !(outcome.hasPassed() || runsDiffer)) {
-            return outcome;
-        }
-        String more = BytecodeScanner.Findings.describeOthers(uses);
-        return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, uses.get(0) + more);
+        return uses.stream().findFirst().map(first -> first + BytecodeScanner.Findings.describeOthers(uses));
     }
 
     /**

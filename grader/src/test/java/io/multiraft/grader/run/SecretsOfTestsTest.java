@@ -19,6 +19,7 @@ import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.campaign.ShardProfile;
 import io.multiraft.grader.campaign.ShardRun;
 import io.multiraft.grader.campaign.ShardSchedules;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -45,6 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
  * tests through these messages.
  */
 class SecretsOfTestsTest {
+    private static final TestMethod HIDDEN_TEST =
+            new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName());
+
     private static TestMethod test(String name) {
         return new TestCatalogue().select(List.of(name)).get(0).method();
     }
@@ -101,6 +105,18 @@ class SecretsOfTestsTest {
     }
 
     @Test
+    void hiddenTestsDoNotRunCodeThatReadsTheClock(@TempDir Path home) throws IOException {
+        String start = "throw new IllegalStateException(\"ran at \" + System.currentTimeMillis());";
+        new HostileSubmission("reads-the-clock", Map.of(), Map.of("start", start)).writeTo(home, home);
+        CompiledLayers classes = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
+
+        try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
+            assertThat(workers.execute(request(HIDDEN_TEST, classes)).property())
+                    .isEqualTo(Property.DETERMINISM);
+        }
+    }
+
+    @Test
     void codeCannotCarryDataFromAHiddenTestIntoAVisibleOne(@TempDir Path home) throws IOException {
         String field =
                 "static final java.util.List<java.util.List<Integer>> SIZES = java.util.List.of(new java.util.ArrayList<>());";
@@ -111,12 +127,10 @@ class SecretsOfTestsTest {
         new HostileSubmission("remembers-tests", Map.of(), Map.of("factory", field, "start", start))
                 .writeTo(home, home);
         CompiledLayers classes = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
-        TestMethod hidden =
-                new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName());
         TestMethod visible = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
 
         try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
-            assertThat(workers.execute(request(hidden, classes)).message()).contains("sizes [9]");
+            assertThat(workers.execute(request(HIDDEN_TEST, classes)).message()).contains("sizes [9]");
             assertThat(workers.execute(request(visible, classes)).message()).contains("sizes [2]");
         }
     }

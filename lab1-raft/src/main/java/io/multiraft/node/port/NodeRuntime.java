@@ -140,8 +140,8 @@ public final class NodeRuntime implements NodePort {
         Objects.requireNonNull(message, "the message to send is null");
         Class<M> type = ((PrototypeMarshaller<M>) marshaller).getMessageClass();
         if (!type.isInstance(message)) {
-            throw new IllegalStateException("the message to send must have the type " + type.getSimpleName() + ", not "
-                    + message.getClass().getSimpleName());
+            // the name of the actual class could tell code under test which test has passed it this object
+            throw new IllegalStateException("the message to send must have the type " + type.getSimpleName());
         }
         return ((MessageLite) message).toByteString();
     }
