@@ -60,6 +60,9 @@ final class FieldUses {
      */
     private static final long MAX_ANALYZED_VALUES = 20_000_000;
 
+    /** Limits the work for all methods together. With many variables and branches, one method could take many minutes. */
+    private static final long MAX_MERGED_SOURCES = 20_000_000;
+
     private static final String CONSTRUCTOR = "<init>";
 
     private record Constructor(String owner, String descriptor) {}
@@ -70,6 +73,8 @@ final class FieldUses {
 
     /** The constructors that can be called after the classes have been initialised. */
     private final Set<MethodNode> lateConstructors;
+
+    private long mergedSources;
 
     /**
      * Examines how the classes under test use some of their fields.
@@ -170,7 +175,10 @@ final class FieldUses {
         try {
             new Analyzer<>(new UseInterpreter(type.sourceFile, method)).analyze(type.name, method);
         } catch (AnalyzerException e) {
-            throw new IllegalStateException(type.name + "." + method.name + " cannot be analysed", e);
+            if (mergedSources <= MAX_MERGED_SOURCES) {
+                throw new IllegalStateException(type.name + "." + method.name + " cannot be analysed", e);
+            }
+            assumeChanges(type, method);
         }
     }
 
@@ -186,6 +194,15 @@ final class FieldUses {
             super(Opcodes.ASM9);
             this.sourceFile = sourceFile;
             this.method = method;
+        }
+
+        @Override
+        public SourceValue merge(SourceValue left, SourceValue right) {
+            mergedSources += left.insns.size() + right.insns.size();
+            if (mergedSources > MAX_MERGED_SOURCES) {
+                throw new IllegalStateException("the analysis takes too long");
+            }
+            return super.merge(left, right);
         }
 
         /**

@@ -48,6 +48,10 @@ final class StaticFieldScanner {
     /** Name of the {@code invokedynamic} call that concatenates strings. The other such calls create functions. */
     private static final String CONCATENATION = "makeConcatWithConstants";
 
+    /** A class that extends another class of a library, such as a map, inherits state that can change. */
+    private static final Set<String> STATELESS_SUPERCLASSES =
+            Set.of("java/lang/Object", "java/lang/Record", "java/lang/Enum");
+
     private final TypeHierarchy types;
     private final List<ClassNode> classes;
     private final Consumer<String> findings;
@@ -161,8 +165,9 @@ final class StaticFieldScanner {
         boolean isConstant = instanceFields(type)
                         .allMatch(
                                 field -> isFinal(field) && isConstant(GenericType.of(field), type, field, staticField))
-                && (!types.isOwn(type.superName)
-                        || hasConstantFields(types.declaration(type.superName).orElseThrow(), staticField));
+                && (types.isOwn(type.superName)
+                        ? hasConstantFields(types.declaration(type.superName).orElseThrow(), staticField)
+                        : STATELESS_SUPERCLASSES.contains(type.superName));
         constantTypes.put(type.name, isConstant);
         return isConstant;
     }
