@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -124,14 +125,14 @@ public final class KvHistoryChecker {
         Map<String, Long> lastNumbers = new HashMap<>();
         for (String token : tokens(value)) {
             int dot = token.indexOf('.');
-            if (dot < 0) {
-                continue;
+            Long number = Longs.tryParse(token.substring(dot + 1));
+            if (dot < 0 || number == null) {
+                continue; // no client has written this, which the check for linearizability will report
             }
             if (!found.add(token)) {
                 throw exactlyOnceViolation("One command of a client appends the token " + token + " to key " + key
                         + ", but the value contains it twice. " + describe(value));
             }
-            long number = Long.parseLong(token.substring(dot + 1));
             String client = token.substring(0, dot);
             Long previous = lastNumbers.put(client, number);
             if (previous != null && previous > number) {
