@@ -80,7 +80,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final ReplicaGroup configServers;
     private final Map<Long, ReplicaGroup> groups = new TreeMap<>();
     private final Map<Address, Long> gidByServer = new HashMap<>();
-    private final KnownConfigs configs = new KnownConfigs(ADMIN);
+    private final KnownConfigs configs;
     private final TrackedKeys trackedKeys;
     private final WrittenRecords writtenRecords;
     private final BucketOracle bucketOracle;
@@ -100,8 +100,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         this.options = options;
         this.trackedKeys = new TrackedKeys(topology.nBuckets());
         this.writtenRecords = new WrittenRecords(trackedKeys);
-        simulation.addObserver(configs);
         this.configServers = createGroup("config", "cfg", topology.configServers());
+        this.configs = new KnownConfigs(configServers.servers(), ADMIN);
+        simulation.addObserver(configs);
         for (long gid : topology.gids()) {
             ReplicaGroup group = createGroup("g" + gid, "g" + gid + "-", topology.groupSize());
             groups.put(gid, group);

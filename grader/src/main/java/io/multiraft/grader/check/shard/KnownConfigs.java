@@ -33,10 +33,12 @@ public final class KnownConfigs implements Observer {
     private static final int MAX_LISTED_OWNERS = 8;
 
     private final TreeMap<Long, Config> versions = new TreeMap<>();
+    private final List<Address> configServers;
     private final Address admin;
 
     /** Creates an observer; {@code admin} is the client that sends the changes of the test. */
-    public KnownConfigs(Address admin) {
+    public KnownConfigs(List<Address> configServers, Address admin) {
+        this.configServers = configServers;
         this.admin = admin;
     }
 
@@ -47,7 +49,7 @@ public final class KnownConfigs implements Observer {
         }
         if (message.isReply()) {
             ConfigReply reply = message.parse(ConfigReply.parser());
-            if (reply.hasConfig()) {
+            if (reply.hasConfig() && configServers.contains(message.from())) {
                 add(ConfigEncoding.decode(reply.getConfig()));
             }
         } else if (!message.from().equals(admin)) {
