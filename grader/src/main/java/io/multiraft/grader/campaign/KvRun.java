@@ -9,6 +9,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
@@ -19,6 +20,8 @@ import java.util.Map;
 
 /** A run of the replicated key-value store. */
 public final class KvRun extends StoreRun {
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
+    private static final long RANDOM_STREAM = 0x53544F50;
 
     /** Name of the workload parameter that says whether each {@link GraderClient} retries its commands. */
     public static final String RETRY_COMMANDS = "retryCommands";
@@ -92,6 +95,18 @@ public final class KvRun extends StoreRun {
             logGrowth.checkReadsBypassLog(
                     group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
         }
+        if (endsWithFailure()) {
+            checkThatDataIsReplicated();
+        }
+    }
+
+    /** Stops a random server and reads all keys again. A service could otherwise keep its data on one server only. */
+    private void checkThatDataIsReplicated() {
+        int position = SimRandom.of(schedule.seed(), RANDOM_STREAM)
+                .nextInt(group.servers().size());
+        stopPermanently(group.servers().get(position));
+        readAllKeys();
+        history.checkLinearizable();
     }
 
     @Override

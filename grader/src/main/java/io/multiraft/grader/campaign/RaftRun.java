@@ -58,9 +58,6 @@ public final class RaftRun extends ScheduledRun {
     /** Address from which the requests with {@link #FIRST_TERM} are sent. */
     private static final Address TERM_RAISER = new Address("prelude");
 
-    /** One of this many runs ends with the failure of the leader. */
-    private static final int RUNS_PER_FAILOVER = 8;
-
     private final RaftFactory factory;
     private final ReplicaGroup group;
     private final SimRandom random;
@@ -185,7 +182,7 @@ public final class RaftRun extends ScheduledRun {
     void checkFinalState() {
         simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
         proposals.checkAppliedCommands();
-        if (group.servers().size() >= 3 && schedule.seed() % RUNS_PER_FAILOVER == 0) {
+        if (endsWithFailure()) {
             group.leader().ifPresent(this::checkFailover);
         }
     }
@@ -196,22 +193,17 @@ public final class RaftRun extends ScheduledRun {
      */
     private void checkFailover(Address leader) {
         long term = group.monitor().leaderTerm();
-        simulation.powerOff(simulation.node(leader), 0);
-        acceptedAfterFaults.clear();
-        long deadline = simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS;
-        boolean mustCommit = schedule.workload(MUST_COMMIT) != 0;
-        while (mustCommit ? !isFinalCommandApplied() : group.monitor().leaderTerm() == term) {
-            if (simulation.nowMicros() >= deadline) {
-                throw stallViolation(leader + ", the leader of term " + term + ", has been down for "
-                        + PROGRESS_TIMEOUT_MICROS / 1_000_000 + " s. All other servers can reach each other, but they "
-                        + (group.monitor().leaderTerm() == term
-                                ? "have not elected a leader."
-                                : "have not applied a new command."));
-            }
-            if (mustCommit && !isFinalCommandAccepted()) {
-                proposeFinalCommand();
-            }
-            simulation.runUntil(simulation.nowMicros() + POLL_INTERVAL_MICROS);
+        stopPermanently(leader);
+        awaitWhileProgressing(
+                "they have not elected a leader", () -> group.monitor().leaderTerm() > term);
+        if (schedule.workload(MUST_COMMIT) != 0) {
+            acceptedAfterFaults.clear();
+            awaitWhileProgressing("they have not applied a new command", () -> {
+                if (!isFinalCommandAccepted()) {
+                    proposeFinalCommand();
+                }
+                return isFinalCommandApplied();
+            });
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -49,11 +50,15 @@ public abstract class ScheduledRun {
     /** A run fails if it has to wait longer than this for a condition, even if there is progress. */
     private static final long CONVERGENCE_TIMEOUT_MICROS = 120_000_000;
 
+    /** One of this many runs ends with the permanent failure of a server. */
+    private static final int RUNS_PER_FINAL_FAILURE = 8;
+
     static final long POLL_INTERVAL_MICROS = 100_000;
 
     final Schedule schedule;
     final Simulation simulation;
     private final List<Client> clients = new ArrayList<>();
+    private Optional<Address> stoppedServer = Optional.empty();
 
     ScheduledRun(Schedule schedule) {
         this.schedule = schedule;
@@ -169,6 +174,17 @@ public abstract class ScheduledRun {
 
     // ---- after the faults -----------------------------------------------------------------------------------------
 
+    /** Whether a server fails at the end of this run, and the others must continue without it. */
+    final boolean endsWithFailure() {
+        return schedule.nodes() >= 3 && schedule.seed() % RUNS_PER_FINAL_FAILURE == 0;
+    }
+
+    /** Stops a server for the rest of the run. */
+    final void stopPermanently(Address server) {
+        simulation.powerOff(simulation.node(server), 0);
+        stoppedServer = Optional.of(server);
+    }
+
     /** Waits until all servers have applied all committed entries of their group. */
     final void awaitAllApplied() {
         awaitWhileProgressing(
@@ -202,7 +218,10 @@ public abstract class ScheduledRun {
 
     /** The beginning of a sentence about what is wrong after the faults. */
     final String describeEndOfFaults() {
-        return String.format(Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6);
+        return stoppedServer
+                .map(server -> "The test has stopped " + server + ". All other servers can reach each other")
+                .orElse(String.format(
+                        Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6));
     }
 
     /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */

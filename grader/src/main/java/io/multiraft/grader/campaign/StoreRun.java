@@ -153,15 +153,20 @@ abstract class StoreRun extends ScheduledRun {
 
     @Override
     void checkFinalState() {
+        readAllKeys();
+        checkStorage();
+        awaitAllApplied();
+        history.checkLinearizable();
+    }
+
+    /** Adds a read of each key to the history, and checks that no append is lost. */
+    final void readAllKeys() {
         for (String key : keys) {
             executeAndWait(KvCommands.command(Operation.GET, key, ""));
             if (key.startsWith(KvHistoryChecker.TOKEN_KEY_PREFIX)) {
                 history.checkNoAppendIsLost(key, history.lastReadValue());
             }
         }
-        checkStorage();
-        awaitAllApplied();
-        history.checkLinearizable();
     }
 
     @Override
