@@ -3,6 +3,7 @@ package io.multiraft.grader.check.shard;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.node.Address;
@@ -16,6 +17,7 @@ import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -26,13 +28,14 @@ import java.util.function.Function;
  */
 public final class HandoverOracle implements Observer {
 
-    /** A message about {@code handover} has reached a server of the group {@code gid}. */
-    private record Delivery(long gid, Handover handover) {}
-
     private final KnownConfigs configs;
     private final Function<Address, Optional<Long>> groupOf;
-    private final Set<Delivery> lastChunks = new HashSet<>();
-    private final Set<Delivery> deleteRequests = new HashSet<>();
+
+    /** The transfers whose last chunk has gone from the previous owner to the new one. */
+    private final Set<Transfer> completed = new HashSet<>();
+
+    /** The completed transfers for which a Delete request has then gone back to the previous owner. */
+    private final Set<Transfer> withDelete = new HashSet<>();
 
     /**
      * Creates an oracle.
@@ -47,34 +50,40 @@ public final class HandoverOracle implements Observer {
     @Override
     public void onDeliver(Message message) {
         if (message.methodName().equals("Pull") && message.isReply()) {
-            recordChunk(message.to(), message.parse(PullReply.parser()).getChunk());
+            recordChunk(message, message.parse(PullReply.parser()).getChunk());
         } else if (message.methodName().equals("Push") && !message.isReply()) {
-            recordChunk(message.to(), message.parse(PushRequest.parser()).getChunk());
+            recordChunk(message, message.parse(PushRequest.parser()).getChunk());
         } else if (message.methodName().equals("Delete") && !message.isReply()) {
             DeleteRequest request = message.parse(DeleteRequest.parser());
-            record(deleteRequests, message.to(), new Handover(request.getBucket(), request.getVersion()));
+            transferOf(new Handover(request.getBucket(), request.getVersion()), message.to(), message.from())
+                    .filter(completed::contains)
+                    .ifPresent(withDelete::add);
         }
     }
 
-    private void recordChunk(Address receiver, Chunk chunk) {
+    private void recordChunk(Message message, Chunk chunk) {
         if (chunk.getDone()) {
-            record(lastChunks, receiver, new Handover(chunk.getBucket(), chunk.getVersion()));
+            transferOf(new Handover(chunk.getBucket(), chunk.getVersion()), message.from(), message.to())
+                    .ifPresent(completed::add);
         }
     }
 
-    private void record(Set<Delivery> deliveries, Address receiver, Handover handover) {
-        groupOf.apply(receiver).ifPresent(gid -> deliveries.add(new Delivery(gid, handover)));
+    /** The transfer between the groups of two servers; empty if one of the nodes belongs to no group. */
+    private Optional<Transfer> transferOf(Handover handover, Address previousOwner, Address newOwner) {
+        return groupOf.apply(previousOwner)
+                .flatMap(fromGid -> groupOf.apply(newOwner).map(toGid -> new Transfer(handover, fromGid, toGid)));
     }
 
     /** Checks that the group of {@code server} has received each bucket that it serves according to {@code status}. */
     public void checkServedBuckets(Address server, StatusReply status) {
         long gid = groupOf.apply(server).orElseThrow();
+        OptionalLong unknown = configs.firstUnknownVersion(status.getConfigVersion());
         Violation.unless(
-                status.getConfigVersion() <= configs.latestVersion(),
+                unknown.isEmpty(),
                 Property.PROTOCOL,
                 () -> "The Status of " + server + " shows version " + status.getConfigVersion()
-                        + " of the configuration, but the newest version that the config servers have sent is "
-                        + configs.latestVersion() + ".");
+                        + " of the configuration, but the config servers have not sent version "
+                        + unknown.getAsLong() + " to anybody. A group must adopt all versions, one by one.");
         for (BucketState bucket : status.getBucketsList()) {
             if (bucket.getStatus() == BucketStatus.SERVING) {
                 configs.lastTransfer(bucket.getBucket(), status.getConfigVersion())
@@ -84,15 +93,16 @@ public final class HandoverOracle implements Observer {
         }
     }
 
-    private void checkReceived(Address server, KnownConfigs.Transfer transfer) {
+    private void checkReceived(Address server, Transfer transfer) {
         Handover handover = transfer.handover();
         Violation.unless(
-                lastChunks.contains(new Delivery(transfer.toGid(), handover)),
+                completed.contains(transfer),
                 Property.HANDOVER,
                 Property.SINGLE_OWNER,
                 () -> server + " reports bucket " + handover.bucket() + " as SERVING, but no server of group "
-                        + transfer.toGid() + " has received the last chunk of this bucket. Group " + transfer.fromGid()
-                        + " lost the bucket with version " + handover.version());
+                        + transfer.toGid() + " has received the last chunk of this bucket from group "
+                        + transfer.fromGid()
+                        + ", which lost the bucket with version " + handover.version());
     }
 
     /**
@@ -101,10 +111,11 @@ public final class HandoverOracle implements Observer {
      */
     public Optional<String> findMissingDelete() {
         return configs.lastTransfers().stream()
-                .filter(transfer -> !deleteRequests.contains(new Delivery(transfer.fromGid(), transfer.handover())))
+                .filter(transfer -> !withDelete.contains(transfer))
                 .findFirst()
                 .map(transfer -> "group " + transfer.fromGid() + " has not received a Delete request for bucket "
                         + transfer.handover().bucket() + ", which it lost with version "
-                        + transfer.handover().version() + ".");
+                        + transfer.handover().version() + ", from group " + transfer.toGid()
+                        + " after the last chunk.");
     }
 }

@@ -17,8 +17,10 @@ import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Collects the configurations that config servers have sent. A configuration that was never sent can only be known to
@@ -90,6 +92,13 @@ public final class KnownConfigs implements Observer {
     /** The version of the newest known configuration; 0 if none is known. */
     public long latestVersion() {
         return versions.isEmpty() ? 0 : versions.lastKey();
+    }
+
+    /** The lowest version from 1 up to and including {@code version} that is not known. */
+    OptionalLong firstUnknownVersion(long version) {
+        return LongStream.rangeClosed(1, version)
+                .filter(each -> !versions.containsKey(each))
+                .findFirst();
     }
 
     /** The owner of {@code bucket} in the newest known configuration; {@link Config#UNASSIGNED} if there is none. */
