@@ -14,6 +14,7 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,9 @@ public final class RaftRun extends ScheduledRun {
     private final List<ByteString> acceptedDuringFaults = new ArrayList<>();
     private final List<ByteString> acceptedAfterFaults = new ArrayList<>();
     private long proposedCommands;
+    private List<Address> lastUnreachable = List.of();
+    private long lastCommitted;
+    private long commitsWithoutAServer;
 
     /** The highest term in which a final command was accepted. */
     private long finalTerm;
@@ -132,6 +136,7 @@ public final class RaftRun extends ScheduledRun {
         // usually only to the leader; sometimes to all servers, because a deposed leader may still accept commands
         boolean toAll = random.chancePermille(300);
         Optional<Address> leader = group.monitor().leader();
+        countCommitsWithoutAServer(leader);
         for (Address member : group.servers()) {
             if (toAll || leader.isEmpty() || member.equals(leader.get())) {
                 ByteString command = command("c" + ++proposedCommands);
@@ -140,6 +145,20 @@ public final class RaftRun extends ScheduledRun {
         }
         long interval = schedule.workload(PROPOSAL_INTERVAL);
         simulation.after(random.nextLong(interval / 2, interval * 3 / 2 + 1), this::proposeNow);
+    }
+
+    /** Counts the entries that were committed since the last call, if a server was unreachable then and still is. */
+    private void countCommitsWithoutAServer(Optional<Address> leader) {
+        List<Address> unreachable = group.servers().stream()
+                .filter(server -> !simulation.node(server).isUp()
+                        || leader.filter(from -> simulation.isCut(from, server)).isPresent())
+                .toList();
+        long committed = group.monitor().committedIndex();
+        if (!Collections.disjoint(unreachable, lastUnreachable)) {
+            commitsWithoutAServer += committed - lastCommitted;
+        }
+        lastUnreachable = unreachable;
+        lastCommitted = committed;
     }
 
     private void propose(Address member, ByteString command, Consumer<RaftHarness.ProposedEntry> onAccepted) {
@@ -247,6 +266,8 @@ public final class RaftRun extends ScheduledRun {
         coverage.put(
                 "committed",
                 acceptedDuringFaults.stream().filter(proposals::isApplied).count());
+        // a leader that waits for all servers avoids the situations in which an election can lose an entry
+        coverage.put("commitsWithoutAServer", commitsWithoutAServer);
         coverage.put("recoveryChecks", (long) group.monitor().recoveryChecks());
         return coverage;
     }

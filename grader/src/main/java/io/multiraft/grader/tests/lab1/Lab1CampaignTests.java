@@ -25,7 +25,7 @@ final class Lab1CampaignTests {
             title = "logs stay consistent and commands are committed under random network faults",
             runs = 900,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20"})
+            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "commitsWithoutAServer>=0.5"})
     void replicationUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.REPLICATION);
     }
@@ -37,7 +37,13 @@ final class Lab1CampaignTests {
             title = "no acknowledged state is lost under random crashes and network faults",
             runs = 900,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "recoveryChecks>=2"})
+            requiredCoverage = {
+                "leaders>=1.5",
+                "faults>=2",
+                "committed>=20",
+                "commitsWithoutAServer>=0.5",
+                "recoveryChecks>=2"
+            })
     void persistenceUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.PERSISTENCE);
     }
@@ -48,7 +54,13 @@ final class Lab1CampaignTests {
             title = "snapshots replace the log correctly under random crashes and network faults",
             runs = 800,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "snapshots>=1"})
+            requiredCoverage = {
+                "leaders>=1.5",
+                "faults>=2",
+                "committed>=20",
+                "commitsWithoutAServer>=0.5",
+                "snapshots>=1"
+            })
     void compactionUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.COMPACTION);
     }
