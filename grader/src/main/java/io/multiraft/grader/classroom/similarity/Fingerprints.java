@@ -28,8 +28,8 @@ final class Fingerprints {
     /** Copied passages of at least this many tokens are always found. */
     static final int GUARANTEED_MATCH_LENGTH = TOKENS_PER_SEQUENCE + SEQUENCES_PER_WINDOW - 1;
 
-    /** Matches a Unicode escape (JLS 3.3), or a pair of backslashes, which cannot begin such an escape. */
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u++(\\p{XDigit}{4}))");
+    /** Matches a Unicode escape (JLS 3.3). The compiler also accepts the digits of other scripts in it. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\u++(\\p{XDigit}{4})", Pattern.UNICODE_CHARACTER_CLASS);
 
     private static final Pattern IGNORABLE = Pattern.compile("\\p{javaIdentifierIgnorable}");
 
@@ -90,12 +90,25 @@ final class Fingerprints {
      * all code look like one comment.
      */
     private static String decoded(String source) {
-        return ESCAPE.matcher(source)
-                .replaceAll(escape -> Matcher.quoteReplacement(
-                        escape.group(1) == null
-                                ? escape.group()
-                                : Character.toString(Integer.parseInt(escape.group(1), 16))))
-                .replaceAll("\r\n?", "\n");
+        StringBuilder text = new StringBuilder();
+        Matcher escape = ESCAPE.matcher(source);
+        boolean followsOddBackslash = false;
+        boolean followsEscape = false;
+        for (int i = 0; i < source.length(); ) {
+            char next = source.charAt(i);
+            followsEscape = next == '\\'
+                    && (!followsOddBackslash || followsEscape)
+                    && escape.region(i, source.length()).lookingAt();
+            if (followsEscape) {
+                next = (char) escape.group(1)
+                        .codePoints()
+                        .reduce(0, (value, digit) -> 16 * value + Character.digit(digit, 16));
+            }
+            text.append(next);
+            followsOddBackslash = next == '\\' && !followsOddBackslash;
+            i = followsEscape ? escape.end() : i + 1;
+        }
+        return text.toString().replaceAll("\r\n?", "\n");
     }
 
     private static String normalized(Token token) {

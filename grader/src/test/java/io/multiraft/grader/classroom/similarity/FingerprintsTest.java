@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.similarity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,10 @@ class FingerprintsTest {
     void invisibleCharactersAndEscapedQuotesDoNotHideACopy() {
         Set<Long> original = fingerprints(ORIGINAL, Set.of());
         assertThat(fingerprints(COPY.replace("o", "o\\u200b"), Set.of())).isEqualTo(original);
+        for (String endOfComment : List.of("\\u005c\\\\u002a/", "\\u\uff10\uff102a/")) {
+            assertThat(fingerprints("/* " + endOfComment + " // */ \"\"\"\n" + COPY, Set.of()))
+                    .isEqualTo(original);
+        }
         assertThat(fingerprints("/* *\\u200b/ \"\"\" */" + COPY, Set.of())).isEqualTo(original);
         String textBlock = "class A { String s = \"\"\"\n\\\"\"\" /* \"\"\"; }\n";
         assertThat(fingerprints(textBlock + COPY, Set.of())).containsAnyElementsOf(original);
