@@ -122,7 +122,8 @@ final class EarlierLabResults {
                 if (step.status() == GradeReport.Status.NOT_STARTED) {
                     problems.put(step.step(), "is not started");
                 } else {
-                    whyStepDoesNotPass(step.tests()).ifPresent(reason -> problems.put(step.step(), reason));
+                    whyStepDoesNotPass(step.tests(), hiddenTests)
+                            .ifPresent(reason -> problems.put(step.step(), reason));
                 }
                 if (step.status() != GradeReport.Status.PASSED && step.status() != GradeReport.Status.NOT_STARTED) {
                     hasFailedStep = true;
@@ -147,16 +148,20 @@ final class EarlierLabResults {
      * Returns why a step does not pass, for example "is not finished". The first test that does not pass determines the
      * reason. Empty if all tests pass.
      */
-    private static Optional<String> whyStepDoesNotPass(List<GradeReport.Test> tests) {
+    private static Optional<String> whyStepDoesNotPass(List<GradeReport.Test> tests, Set<String> hiddenTests) {
         return tests.stream()
                 .filter(test -> test.status() != GradeReport.Status.PASSED)
                 .findFirst()
-                // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
-                .map(test -> test.status() == GradeReport.Status.NOT_STARTED
-                        ? "is not finished"
-                        : test.failure().property() == null
-                                ? "is inconclusive (" + test.name() + ")"
-                                : "fails (" + test.name() + ": "
-                                        + test.failure().property() + ")");
+                .map(test -> describeFailure(test, hiddenTests.contains(test.name()) ? "a hidden test" : test.name()));
+    }
+
+    private static String describeFailure(GradeReport.Test test, String name) {
+        // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
+        if (test.status() == GradeReport.Status.NOT_STARTED) {
+            return "is not finished";
+        }
+        return test.failure().property() == null
+                ? "is inconclusive (" + name + ")"
+                : "fails (" + name + ": " + test.failure().property() + ")";
     }
 }

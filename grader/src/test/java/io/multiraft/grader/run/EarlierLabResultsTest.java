@@ -72,16 +72,25 @@ class EarlierLabResultsTest {
                 .isEqualTo(new LabResult(Map.of("1B", "is not started"), ""));
     }
 
+    @Test
+    void aHiddenTestThatDoesNotPassIsNotNamed() {
+        assertThat(summarize(test("hidden", Status.INCONCLUSIVE, "")).problems())
+                .containsEntry("1B", "is inconclusive (a hidden test)");
+    }
+
     private static LabResult summarize(GradeReport.Test... tests) {
-        GradeReport.Step step = new GradeReport.Step("1B", 0, 0, Status.NOT_STARTED, List.of(tests));
+        GradeReport.Step step = new GradeReport.Step("1B", 0, 0, tests[0].status(), List.of(tests));
         GradeReport.Lab lab = new GradeReport.Lab("lab1", 0, 0, Map.of(), List.of(step));
         return EarlierLabResults.summarize(
                 new GradeReport(0, 0, 0, Map.of(), List.of(), List.of(lab)), Set.of("hidden"));
     }
 
     private static GradeReport.Test notStarted(String name, String message) {
+        return test(name, Status.NOT_STARTED, message);
+    }
+
+    private static GradeReport.Test test(String name, Status status, String message) {
         GradeReport.Failure failure = GradeReport.Failure.ofMessage(message);
-        return new GradeReport.Test(
-                name, name, 0, 0, Status.NOT_STARTED, 0, 0, 0, 0, Map.of(), null, failure, "1B", null);
+        return new GradeReport.Test(name, name, 0, 0, status, 0, 0, 0, 0, Map.of(), null, failure, "1B", null);
     }
 }

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
  * @param gradable false if the submission was not graded; the report then consists of one failed test with the reason
  */
 record StudentReport(String submission, boolean gradable, GradeReport report) {
-    private static final String HIDDEN_NAME_REPLACEMENT = "a hidden test";
     private static final String HIDDEN_TESTS_NAME = "hiddenTests";
 
     /**
@@ -102,9 +101,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                             Map.of(),
                             lab.steps().stream().map(this::withoutSecrets).toList()))
                     .toList();
-            List<String> notes =
-                    report.notes().stream().map(this::withoutHiddenNames).toList();
-            return new GradeReport(report.score(), report.max(), 0, Map.of(), notes, labs);
+            return new GradeReport(report.score(), report.max(), 0, Map.of(), report.notes(), labs);
         }
 
         private GradeReport.Step withoutSecrets(GradeReport.Step step) {
@@ -139,7 +136,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                     : new Failure(
                             failure.property(),
                             failure.layer(),
-                            withoutHiddenNames(failure.message()),
+                            failure.message(),
                             null,
                             null,
                             null,
@@ -164,18 +161,6 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                     safe,
                     null,
                     null);
-        }
-
-        /**
-         * Some messages say that a lab cannot be graded because a certain test of an earlier lab fails. This test may
-         * be hidden.
-         */
-        private String withoutHiddenNames(String text) {
-            String safe = text;
-            for (String name : hiddenTests) {
-                safe = safe.replace(name, HIDDEN_NAME_REPLACEMENT);
-            }
-            return safe;
         }
     }
 }
