@@ -60,8 +60,14 @@ final class FieldUses {
      */
     private static final long MAX_ANALYZED_VALUES = 20_000_000;
 
-    /** Limits the work for all methods together. With many variables and branches, one method could take many minutes. */
-    private static final long MAX_MERGED_SOURCES = 20_000_000;
+    /**
+     * Limits the work for all methods together. With many variables and branches, one method could take many minutes or
+     * fill the memory. A unit stands for one comparison, or for about 5 bytes.
+     */
+    private static final long MAX_MERGE_COST = 20_000_000;
+
+    private static final int NEW_SET_COST = 50;
+    private static final int NEW_SOURCE_COST = 8;
 
     private static final String CONSTRUCTOR = "<init>";
 
@@ -74,7 +80,7 @@ final class FieldUses {
     /** The constructors that can be called after the classes have been initialised. */
     private final Set<MethodNode> lateConstructors;
 
-    private long mergedSources;
+    private long mergeCost;
 
     /**
      * Examines how the classes under test use some of their fields.
@@ -175,7 +181,7 @@ final class FieldUses {
         try {
             new Analyzer<>(new UseInterpreter(type.sourceFile, method)).analyze(type.name, method);
         } catch (AnalyzerException e) {
-            if (mergedSources <= MAX_MERGED_SOURCES) {
+            if (mergeCost <= MAX_MERGE_COST) {
                 throw new IllegalStateException(type.name + "." + method.name + " cannot be analysed", e);
             }
             assumeChanges(type, method);
@@ -198,11 +204,14 @@ final class FieldUses {
 
         @Override
         public SourceValue merge(SourceValue left, SourceValue right) {
-            mergedSources += left.insns.size() + right.insns.size();
-            if (mergedSources > MAX_MERGED_SOURCES) {
-                throw new IllegalStateException("the analysis takes too long");
+            SourceValue merged = super.merge(left, right);
+            mergeCost += merged.insns.size() == left.insns.size()
+                    ? right.insns.size()
+                    : NEW_SET_COST + (long) NEW_SOURCE_COST * merged.insns.size();
+            if (mergeCost > MAX_MERGE_COST) {
+                throw new IllegalStateException("the analysis needs too much time or memory");
             }
-            return super.merge(left, right);
+            return merged;
         }
 
         /**

@@ -6,9 +6,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
@@ -39,12 +41,14 @@ final class TypeHierarchy {
     /** The classes under test that are {@code type} or extend or implement it. */
     List<ClassNode> ownSubtypes(String type) {
         return ownTypes.values().stream()
-                .filter(each -> isSubtype(each.name, type))
+                .filter(each -> isSubtype(each.name, type, new HashSet<>()))
                 .toList();
     }
 
-    private boolean isSubtype(String type, String supertype) {
-        return type.equals(supertype) || supertypes(type).anyMatch(each -> isSubtype(each, supertype));
+    /** Visits each type once, because the number of paths to it can grow exponentially. */
+    private boolean isSubtype(String type, String supertype, Set<String> visited) {
+        return type.equals(supertype)
+                || (visited.add(type) && supertypes(type).anyMatch(each -> isSubtype(each, supertype, visited)));
     }
 
     /** The declaration of {@code type}; empty if there is no such class. */
@@ -76,13 +80,14 @@ final class TypeHierarchy {
      * a library, such as {@code AbstractStringBuilder}, returns the public class that inherits from it.
      */
     String declaringType(String type, String member, String descriptor) {
-        return declaringType(type, type, member, descriptor)
+        return declaringType(type, type, member, descriptor, new HashSet<>())
                 .orElse(type.startsWith("[") || isDeclaredInObject(member, descriptor) ? OBJECT : type);
     }
 
-    private Optional<String> declaringType(String type, String visibleType, String member, String descriptor) {
+    private Optional<String> declaringType(
+            String type, String visibleType, String member, String descriptor, Set<String> visited) {
         Optional<ClassNode> declaration = declaration(type);
-        if (declaration.isEmpty()) {
+        if (declaration.isEmpty() || !visited.add(type)) {
             return Optional.empty();
         }
         boolean isVisible = isOwn(type) || (declaration.get().access & Opcodes.ACC_PUBLIC) != 0;
@@ -91,7 +96,7 @@ final class TypeHierarchy {
             return Optional.of(visible);
         }
         return supertypes(type)
-                .flatMap(each -> declaringType(each, visible, member, descriptor).stream())
+                .flatMap(each -> declaringType(each, visible, member, descriptor, visited).stream())
                 .filter(each -> isInherited(each, member, descriptor))
                 .findFirst();
     }
