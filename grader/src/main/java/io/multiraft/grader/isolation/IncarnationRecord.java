@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import com.google.protobuf.ByteString;
+
 /** What a server received and sent between a boot and a crash. Another process uses it to repeat this incarnation. */
 public final class IncarnationRecord {
-    private final byte[] input;
+    private final ByteString input;
     private final byte[] digest;
 
-    IncarnationRecord(byte[] input, byte[] digest) {
+    IncarnationRecord(ByteString input, byte[] digest) {
         this.input = input;
         this.digest = digest;
     }
 
     /** Everything that the grader has passed to the server. */
-    public byte[] input() {
+    public ByteString input() {
         return input;
     }
 

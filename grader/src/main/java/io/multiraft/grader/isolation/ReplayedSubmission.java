@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.ImplementationException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -70,7 +70,9 @@ public final class ReplayedSubmission extends SubmissionProxy {
     }
 
     private final class ReplayedIncarnation extends ReplayingEndpoint {
-        private final MessageWriter input = new MessageWriter();
+        /** Grows without copying, because a copy of the largest permitted input would not fit into the memory. */
+        private final ByteString.Output input = ByteString.newOutput();
+
         private final OutputDigest digest = new OutputDigest();
 
         ReplayedIncarnation() {
@@ -98,7 +100,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
             if (isOverInputLimit()) {
                 throw new InvalidRecordException("the servers have read too much");
             }
-            input.append(buffer, 0, length);
+            input.write(buffer, 0, length);
         }
 
         @Override
@@ -107,7 +109,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
         }
 
         IncarnationRecord toRecord() {
-            return new IncarnationRecord(Arrays.copyOf(input.buffer(), input.size()), digest.finish());
+            return new IncarnationRecord(input.toByteString(), digest.finish());
         }
     }
 }

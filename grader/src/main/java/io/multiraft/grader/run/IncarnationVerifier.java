@@ -68,10 +68,14 @@ final class IncarnationVerifier implements AutoCloseable {
         List<Task> tasks = waiting.computeIfAbsent(ProcessKind.of(request), key -> new ArrayList<>());
         for (IncarnationRecord incarnation : incarnations) {
             tasks.add(new Task(request.test(), incarnation));
-            waitingBytes += incarnation.input().length;
+            waitingBytes += incarnation.input().size();
         }
+        boolean isOversized = waitingBytes > BATCH_BYTES * 3 / 2;
         if (waitingBytes > BATCH_BYTES) {
             startBatches();
+        }
+        if (isOversized) {
+            awaitBatches(); // the next test may need as much memory
         }
     }
 

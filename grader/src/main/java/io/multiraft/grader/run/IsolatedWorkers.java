@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.ReplayedSubmission;
 import io.multiraft.grader.load.CompiledLayers;
@@ -69,7 +70,7 @@ final class IsolatedWorkers implements Workers {
         ProcessKind kind = ProcessKind.of(request);
         SubmissionProcess process = takeProcess(kind);
         SubmissionRecord record = new SubmissionRecord(process);
-        process.send(Json.toSingleLine(request).getBytes(StandardCharsets.UTF_8));
+        process.send(ByteString.copyFromUtf8(Json.toSingleLine(request)));
         process.flush();
         ReplayedSubmission submission = new ReplayedSubmission(record::nextBlock);
         RunOutcome judged = judge(submission, request);

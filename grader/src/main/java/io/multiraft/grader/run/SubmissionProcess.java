@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import java.io.BufferedInputStream;
@@ -9,7 +10,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,14 +62,14 @@ final class SubmissionProcess implements AutoCloseable {
         Thread guard = new Thread(this::guard, "limits of a submission");
         guard.setDaemon(true);
         guard.start();
-        send(Json.toSingleLine(classes).getBytes(StandardCharsets.UTF_8));
+        send(ByteString.copyFromUtf8(Json.toSingleLine(classes)));
     }
 
     /** Sends bytes; {@link #flush} must follow. If the process has ended, reading the next reply fails. */
-    void send(byte[] bytes) {
+    void send(ByteString bytes) {
         try {
-            requests.writeInt(bytes.length);
-            requests.write(bytes);
+            requests.writeInt(bytes.size());
+            bytes.writeTo(requests);
         } catch (IOException e) {
             process.destroyForcibly();
         }

@@ -146,7 +146,8 @@ class IsolationTest {
 
     private static boolean isRepeatable(Implementations submission, IncarnationRecord incarnation) {
         Object[] factories = {submission.raft(), null, null, null, null, null, null};
-        return Arrays.equals(RepeatedIncarnation.repeat(factories, incarnation.input()), incarnation.digest());
+        return Arrays.equals(
+                RepeatedIncarnation.repeat(factories, incarnation.input().toByteArray()), incarnation.digest());
     }
 
     @Test
@@ -182,7 +183,7 @@ class IsolationTest {
         new TestRunner(replayed.implementations()).execute(request);
 
         assertThat(replayed.incarnations())
-                .map(each -> new String(each.input(), StandardCharsets.ISO_8859_1))
+                .map(each -> each.input().toString(StandardCharsets.ISO_8859_1))
                 .anyMatch(input -> input.contains("the message"))
                 .noneMatch(input -> input.contains("sharedState"));
     }
@@ -253,8 +254,8 @@ class IsolationTest {
             }
             assertThat(replayed.incarnations())
                     .as(name)
-                    .allMatch(
-                            each -> Arrays.equals(RepeatedIncarnation.repeat(factories, each.input()), each.digest()));
+                    .allMatch(each -> Arrays.equals(
+                            RepeatedIncarnation.repeat(factories, each.input().toByteArray()), each.digest()));
         }
     }
 
