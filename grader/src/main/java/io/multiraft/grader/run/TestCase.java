@@ -48,6 +48,9 @@ public record TestCase(
     /** With fewer runs, the average is not meaningful. */
     private static final long MIN_RUNS_TO_JUDGE_COVERAGE = 20;
 
+    /** A rare situation is required only in so many runs that it cannot be missing by chance. */
+    private static final long MIN_OCCURRENCES_TO_JUDGE = 20;
+
     /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */
     public Optional<String> coverageShortfall(Map<String, Long> coverage, long runs) {
         if (runs < MIN_RUNS_TO_JUDGE_COVERAGE) {
@@ -55,7 +58,7 @@ public record TestCase(
         }
         for (CoverageRequirement requirement : requiredCoverage) {
             double average = coverage.getOrDefault(requirement.counter(), 0L) / (double) runs;
-            if (average < requirement.minAverage()) {
+            if (average < requirement.minAverage() && runs * requirement.minAverage() >= MIN_OCCURRENCES_TO_JUDGE) {
                 return Optional.of(String.format(
                         Locale.ROOT,
                         "coverage is too low for a conclusive result: \"%s\" averaged %.2f per run in %d runs, and at"
