@@ -31,7 +31,8 @@ final class Fingerprints {
     /** Matches a Unicode escape (JLS 3.3). The compiler also accepts the digits of other scripts in it. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\u++(\\p{XDigit}{4})", Pattern.UNICODE_CHARACTER_CLASS);
 
-    private static final Pattern IGNORABLE = Pattern.compile("\\p{javaIdentifierIgnorable}");
+    /** The compiler ignores these characters, but only in names. */
+    private static final Pattern IGNORABLE = Pattern.compile("[\\p{javaIdentifierIgnorable}&&[\\x{0}-\\x{ffff}]]");
 
     private final Map<Long, Place> places = new HashMap<>();
 
@@ -72,7 +73,6 @@ final class Fingerprints {
         boolean isInImport = false;
         String previousText = "";
         for (Token token : JavaTokens.of(decoded(source))) {
-            // the compiler ignores these characters, but only in names
             String text = token.isName() ? IGNORABLE.matcher(token.text()).replaceAll("") : token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");

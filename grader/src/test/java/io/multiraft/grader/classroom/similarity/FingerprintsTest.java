@@ -60,6 +60,8 @@ class FingerprintsTest {
                     .isEqualTo(original);
         }
         assertThat(fingerprints("/* *\\u200b/ \"\"\" */" + COPY, Set.of())).isEqualTo(original);
+        assertThat(fingerprints(COPY.replace(" c", " import\udb40\udc01"), Set.of()))
+                .isEqualTo(fingerprints(COPY.replace(" c", " other"), Set.of()));
         String textBlock = "class A { String s = \"\"\"\n\\\"\"\" /* \"\"\"; }\n";
         assertThat(fingerprints(textBlock + COPY, Set.of())).containsAnyElementsOf(original);
     }
