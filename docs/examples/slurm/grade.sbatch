@@ -9,7 +9,7 @@
 #SBATCH --job-name=labs
 #SBATCH --array=1-4
 #SBATCH --cpus-per-task=2
-#SBATCH --mem=4G
+#SBATCH --mem=10G
 #SBATCH --time=04:00:00
 #SBATCH --output=slurm-%A_%a.out
 set -euo pipefail

@@ -54,6 +54,7 @@ final class IncarnationVerifier implements AutoCloseable {
     private final Map<ProcessKind, List<Task>> waiting = new HashMap<>();
     private final List<Future<?>> running = new ArrayList<>();
     private final Set<TestMethod> failed = ConcurrentHashMap.newKeySet();
+    private final Set<TestMethod> retried = ConcurrentHashMap.newKeySet();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final Repeater forward = new Repeater();
     private final Repeater backward = new Repeater();
@@ -144,9 +145,14 @@ final class IncarnationVerifier implements AutoCloseable {
         void verify(ProcessKind kind, List<Task> tasks) {
             List<Task> remaining = withoutFailedTests(tasks);
             while (!remaining.isEmpty()) {
-                int passed = countMatchingDigests(processFor(kind), remaining);
+                SubmissionProcess current = processFor(kind);
+                int passed = countMatchingDigests(current, remaining);
                 if (passed < remaining.size()) {
-                    failed.add(remaining.get(passed).test());
+                    TestMethod test = remaining.get(passed).test();
+                    boolean getsSecondAttempt = current.wasKilledFromOutside() && retried.add(test);
+                    if (!getsSecondAttempt) {
+                        failed.add(test);
+                    }
                     endProcess();
                 }
                 remaining = withoutFailedTests(remaining.subList(passed, remaining.size()));

@@ -67,8 +67,11 @@ final class IsolatedWorkers implements Workers {
         if (request.test().hidden() && nondeterminism.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.DETERMINISM, nondeterminism.get());
         }
+        return recordAndJudge(request, takeProcess(ProcessKind.of(request)), /* mayRetry= */ true);
+    }
+
+    private RunOutcome recordAndJudge(RunRequest request, SubmissionProcess process, boolean mayRetry) {
         ProcessKind kind = ProcessKind.of(request);
-        SubmissionProcess process = takeProcess(kind);
         SubmissionRecord record = new SubmissionRecord(process);
         process.send(ByteString.copyFromUtf8(Json.toSingleLine(request)));
         process.flush();
@@ -78,6 +81,9 @@ final class IsolatedWorkers implements Workers {
         process.requestCompleted();
         if (record.isComplete()) {
             returnProcess(kind, process);
+        } else if (mayRetry && process.wasKilledFromOutside()) {
+            process.close();
+            return recordAndJudge(request, startProcess(kind), /* mayRetry= */ false);
         } else {
             process.close();
         }
@@ -107,6 +113,10 @@ final class IsolatedWorkers implements Workers {
                 return processes.pop();
             }
         }
+        return startProcess(kind);
+    }
+
+    private SubmissionProcess startProcess(ProcessKind kind) {
         return new SubmissionProcess(sandbox, SubmissionWorker.RECORD, kind.classes(), options);
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The grader's handle to a {@link SubmissionWorker}. Ends the worker if it is blocked or needs too much time. */
@@ -27,11 +28,14 @@ final class SubmissionProcess implements AutoCloseable {
     /** Bubblewrap starts a copy of itself, which starts Java. */
     private static final int MAX_DESCENDANTS = 2;
 
+    private static final int EXIT_CODE_OF_SIGKILL = 137;
+
     private final Process process;
     private final DataOutputStream requests;
     private final DataInputStream replies;
     private volatile Duration processorTimeAtRequest = Duration.ZERO;
     private volatile boolean isBusy;
+    private volatile boolean isClosed;
 
     SubmissionProcess(Sandbox sandbox, String role, CompiledLayers classes, List<String> options) {
         List<String> allOptions = new ArrayList<>(List.of(
@@ -95,6 +99,19 @@ final class SubmissionProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /**
+     * Whether something other than the grader has killed the process, as the operating system does when it runs out of
+     * memory. Another submission may be the cause. Call this only after the replies have ended.
+     */
+    boolean wasKilledFromOutside() {
+        try {
+            return !isClosed && process.waitFor(1, TimeUnit.SECONDS) && process.exitValue() == EXIT_CODE_OF_SIGKILL;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     DataInputStream replies() {
         return replies;
     }
@@ -110,7 +127,7 @@ final class SubmissionProcess implements AutoCloseable {
         Duration usedBefore = Duration.ZERO;
         int idleSeconds = 0;
         try {
-            while (!process.waitFor(1, java.util.concurrent.TimeUnit.SECONDS)) {
+            while (!process.waitFor(1, TimeUnit.SECONDS)) {
                 Duration used = processorTime();
                 idleSeconds = isBusy && used.equals(usedBefore) ? idleSeconds + 1 : 0;
                 usedBefore = used;
@@ -127,6 +144,7 @@ final class SubmissionProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        isClosed = true;
         Sandbox.end(process);
     }
 }
