@@ -177,6 +177,8 @@ public final class ConfigRun extends ScheduledRun {
     @Override
     void checkFinalState() {
         simulation.runUntil(simulation.nowMicros() + COPY_REPLIES_TIMEOUT_MICROS);
+        // while there are faults, a client may give up; this must not hide commands that the servers cannot execute
+        executeAndWait(commands.randomChange(clients().get(0).random));
         checkQuerySucceeds(ConfigCommands.LATEST);
         if (keepsHistory) {
             LongStream.rangeClosed(0, history.latestKnownVersion()).forEach(this::checkQuerySucceeds);
@@ -185,18 +187,25 @@ public final class ConfigRun extends ScheduledRun {
         history.checkHistory();
     }
 
-    private void checkQuerySucceeds(long version) {
+    private ConfigResult executeAndWait(ConfigCommand command) {
         List<ConfigResult> results = new ArrayList<>();
-        ((CommandClient) clients().get(clients().size() - 1)).execute(ConfigCommands.query(version), results::add);
+        ((CommandClient) clients().get(clients().size() - 1)).execute(command, results::add);
         simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS + 1_000_000, () -> !results.isEmpty());
         if (results.isEmpty() || results.get(0) instanceof ConfigResult.GaveUp) {
-            throw stallViolation(describeEndOfFaults() + ", but a query still fails.");
-        } else if (!(results.get(0) instanceof ConfigResult.Found)) {
+            throw stallViolation(describeEndOfFaults() + ", but " + (command.hasQuery() ? "a query" : "a change")
+                    + " still fails. The command is: " + CommandRules.describe(command) + ".");
+        }
+        return results.get(0);
+    }
+
+    private void checkQuerySucceeds(long version) {
+        ConfigResult result = executeAndWait(ConfigCommands.query(version));
+        if (!(result instanceof ConfigResult.Found)) {
             throw new Violation(
                     Property.CONFIG_HISTORY,
                     "At the end of the run, a query for "
                             + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
-                            + ", which exists, returned " + results.get(0) + ".");
+                            + ", which exists, returned " + result + ".");
         }
     }
 

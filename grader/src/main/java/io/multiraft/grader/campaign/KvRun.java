@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.kv.LogGrowthChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
@@ -12,6 +13,7 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import java.util.Collection;
@@ -100,13 +102,23 @@ public final class KvRun extends StoreRun {
         }
     }
 
-    /** Stops a random server and reads all keys again. A service could otherwise keep its data on one server only. */
+    /**
+     * Stops a random server between two writes, and reads all keys again. A service could otherwise keep its data on
+     * one server only.
+     */
     private void checkThatDataIsReplicated() {
         int position = SimRandom.of(schedule.seed(), RANDOM_STREAM)
                 .nextInt(group.servers().size());
+        appendToken(1);
         stopPermanently(group.servers().get(position));
+        appendToken(2);
         readAllKeys();
         history.checkLinearizable();
+    }
+
+    private void appendToken(long number) {
+        String token = KvHistoryChecker.tokenWithSemicolon(0, number);
+        executeAndWait(writeCommand(Operation.APPEND, KvHarness.KEYS.get(0), token, ""));
     }
 
     @Override

@@ -186,7 +186,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                                 clientOptions));
         return (command, onResult) -> {
             trackedKeys.track(command);
-            client.execute(command, onResult);
+            client.execute(command, result -> {
+                bucketOracle.checkResult(address, command, result);
+                onResult.accept(result);
+            });
         };
     }
 

@@ -8,7 +8,9 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Checks that reads do not go through the log. It compares the number of entries with the number of requests, so it
@@ -20,7 +22,10 @@ public final class LogGrowthChecker implements Observer {
     private static final int MAX_NO_OPS_PER_TERM = 2;
 
     private final List<Address> servers;
-    private long readRequests;
+
+    /** Without duplicates, because a server can make a client repeat a request. */
+    private final Set<KvRequest> reads = new HashSet<>();
+
     private long writeRequests;
 
     /** Creates a checker for a group of servers. */
@@ -33,8 +38,9 @@ public final class LogGrowthChecker implements Observer {
         if (message.isReply() || !message.methodName().equals("DoCommand") || servers.contains(message.from())) {
             return;
         }
-        if (message.parse(KvRequest.parser()).getCommand().getOperation() == Operation.GET) {
-            readRequests++;
+        KvRequest request = message.parse(KvRequest.parser());
+        if (request.getCommand().getOperation() == Operation.GET) {
+            reads.add(request);
         } else {
             writeRequests++;
         }
@@ -42,16 +48,16 @@ public final class LogGrowthChecker implements Observer {
 
     /**
      * Checks the length of the log at the end of a run. Each write request and each no-op explains one entry. Half the
-     * number of read requests is added as a margin for other entries that a service may propose.
+     * number of reads is added as a margin for other entries that a service may propose.
      */
     public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
-        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + readRequests / 2;
+        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + reads.size() / 2;
         Violation.unless(
                 committedEntries <= maxEntries,
                 Property.SIZE_BUDGET,
                 () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
                         + " entries were committed, although the servers received only " + writeRequests
-                        + " write requests from clients, including duplicates. Read requests: " + readRequests
+                        + " write requests from clients, including duplicates. Reads: " + reads.size()
                         + ". Terms with a leader: " + termsWithLeader + ".");
     }
 }

@@ -9,6 +9,7 @@ import io.multiraft.grader.harness.TrackedKeys;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -174,13 +175,7 @@ public final class BucketOracle implements Observer {
         if (!hasUniqueValue(command) || reply.parse(KvReply.parser()).getError() != ErrorCode.OK) {
             return;
         }
-        AppliedWrite write = writes.get(new WrittenValue(command.getKey(), command.getValue()));
-        Violation.unless(
-                write != null,
-                Property.LINEARIZABILITY,
-                Property.EXACTLY_ONCE,
-                () -> reply.from() + " replied OK to " + describe(command)
-                        + ", but no server has executed this command with the store of lab 2.");
+        AppliedWrite write = requireExecuted(reply.from(), "replied OK to", command);
         int bucketId = keys.bucketOf(command.getKey());
         Violation.unless(
                 write.gid() == gid
@@ -191,6 +186,24 @@ public final class BucketOracle implements Observer {
                 () -> reply.from() + " of group " + gid + " replied OK to " + describe(command) + ". But " + write
                         + " executed this command, and has not sent a chunk of bucket " + bucketId + " since then. "
                         + configs.describeOwners(bucketId, write.configVersion()));
+    }
+
+    /** Checks the result that a client under test reports. Its servers may have used other replies than OK. */
+    public void checkResult(Address client, KvCommand command, KvResult result) {
+        if (result instanceof KvResult.Done && hasUniqueValue(command)) {
+            requireExecuted(client, "reported the result Done for", command);
+        }
+    }
+
+    private AppliedWrite requireExecuted(Address node, String action, KvCommand command) {
+        AppliedWrite write = writes.get(new WrittenValue(command.getKey(), command.getValue()));
+        Violation.unless(
+                write != null,
+                Property.LINEARIZABILITY,
+                Property.EXACTLY_ONCE,
+                () -> node + " " + action + " " + describe(command)
+                        + ", but no server has executed this command with the store of lab 2.");
+        return write;
     }
 
     private static boolean hasUniqueValue(KvCommand command) {
