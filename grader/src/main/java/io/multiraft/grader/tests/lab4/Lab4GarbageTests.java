@@ -256,12 +256,13 @@ final class Lab4GarbageTests {
                             + ShardTriggerEvents.describe(event));
             cluster.appendToAllBuckets(client);
         }
+        cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
+
         cluster.group(2).crashAll();
         cluster.move(0, 2);
         cluster.run(Duration.ofSeconds(30)); // longer than a deletion may take
         cluster.group(2).restartAll();
         cluster.awaitSettled("group 2, which was down for 30 s, is running again");
-        cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
         cluster.expectAllWrites(client, "a previous owner must keep a bucket until the new owner has received it");
     }
 
