@@ -50,7 +50,7 @@ public abstract class ScheduledRun {
     /** A run fails if it has to wait longer than this for a condition, even if there is progress. */
     private static final long CONVERGENCE_TIMEOUT_MICROS = 120_000_000;
 
-    /** One of this many runs ends with the permanent failure of a server. */
+    /** On average, one in this many runs ends with the permanent failure of a server. */
     private static final int RUNS_PER_FINAL_FAILURE = 8;
 
     static final long POLL_INTERVAL_MICROS = 100_000;

@@ -48,7 +48,7 @@ public record TestCase(
     /** With fewer runs, the average is not meaningful. */
     private static final long MIN_RUNS_TO_JUDGE_COVERAGE = 20;
 
-    /** A rare situation is required only in so many runs that it cannot be missing by chance. */
+    /** A requirement is checked only if it demands at least this many occurrences; fewer can be missing by chance. */
     private static final long MIN_OCCURRENCES_TO_JUDGE = 20;
 
     /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */

@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * Checks that reads do not go through the log. It compares the number of entries with the number of requests, so it
- * does not depend on how a service encodes its entries. Requests between servers do not count, so in a run that has
- * only clients of the grader, the code under test cannot raise the limit.
+ * does not depend on how a service encodes its entries. Requests between servers do not count, and a repeated read
+ * counts once. Each repeated write raises the limit, because it may be appended to the log again.
  */
 public final class LogGrowthChecker implements Observer {
     /** A leader may append a no-op when it is elected, and its service may propose another one. */

@@ -188,7 +188,7 @@ public final class BucketOracle implements Observer {
                         + configs.describeOwners(bucketId, write.configVersion()));
     }
 
-    /** Checks the result that a client under test reports. Its servers may have used other replies than OK. */
+    /** Checks the result that a client under test reports. It may report Done without having received OK. */
     public void checkResult(Address client, KvCommand command, KvResult result) {
         if (result instanceof KvResult.Done && hasUniqueValue(command)) {
             requireExecuted(client, "reported the result Done for", command);
