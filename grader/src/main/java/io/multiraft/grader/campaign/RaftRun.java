@@ -68,7 +68,7 @@ public final class RaftRun extends ScheduledRun {
     private long proposedCommands;
     private List<Address> lastUnreachable = List.of();
     private long lastCommitted;
-    private long commitsWithoutAServer;
+    private long commitsDuringOutages;
 
     /** The highest term in which a final command was accepted. */
     private long finalTerm;
@@ -136,7 +136,7 @@ public final class RaftRun extends ScheduledRun {
         // usually only to the leader; sometimes to all servers, because a deposed leader may still accept commands
         boolean toAll = random.chancePermille(300);
         Optional<Address> leader = group.monitor().leader();
-        countCommitsWithoutAServer(leader);
+        countCommitsDuringOutages(leader);
         for (Address member : group.servers()) {
             if (toAll || leader.isEmpty() || member.equals(leader.get())) {
                 ByteString command = command("c" + ++proposedCommands);
@@ -148,14 +148,14 @@ public final class RaftRun extends ScheduledRun {
     }
 
     /** Counts the entries that were committed since the last call, if a server was unreachable then and still is. */
-    private void countCommitsWithoutAServer(Optional<Address> leader) {
+    private void countCommitsDuringOutages(Optional<Address> leader) {
         List<Address> unreachable = group.servers().stream()
                 .filter(server -> !simulation.node(server).isUp()
                         || leader.filter(from -> simulation.isCut(from, server)).isPresent())
                 .toList();
         long committed = group.monitor().committedIndex();
         if (!Collections.disjoint(unreachable, lastUnreachable)) {
-            commitsWithoutAServer += committed - lastCommitted;
+            commitsDuringOutages += committed - lastCommitted;
         }
         lastUnreachable = unreachable;
         lastCommitted = committed;
@@ -267,7 +267,7 @@ public final class RaftRun extends ScheduledRun {
                 "committed",
                 acceptedDuringFaults.stream().filter(proposals::isApplied).count());
         // a leader that waits for all servers avoids the situations in which an election can lose an entry
-        coverage.put("commitsWithoutAServer", commitsWithoutAServer);
+        coverage.put("commitsDuringOutages", commitsDuringOutages);
         coverage.put("recoveryChecks", (long) group.monitor().recoveryChecks());
         return coverage;
     }

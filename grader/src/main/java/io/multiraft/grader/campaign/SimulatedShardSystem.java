@@ -213,6 +213,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return ShardKvServiceGrpc.getDoCommandMethod();
     }
 
+    /** Also adds the command's key to the keys whose values the oracles track, as {@link #addClient} does. */
     @Override
     public ShardRequest request(long clientId, long sequenceNumber, KvCommand command) {
         trackedKeys.track(command);

@@ -2,13 +2,10 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
-import io.multiraft.node.Address;
-import io.multiraft.node.CallOptions;
+import io.multiraft.grader.harness.WriteObservingContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
-import io.multiraft.node.TraceEvent;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.Proposal;
 import io.multiraft.raft.Raft;
@@ -23,7 +20,6 @@ import io.multiraft.storage.Durability;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * A node with the Raft implementation under test and a state machine that remembers all commands. It records everything
@@ -107,7 +102,15 @@ final class InspectedServer implements Node {
             reads.remove().run();
             reply.send(ByteString.EMPTY);
         });
-        raft.start(new MeteredContext(context), services);
+        raft.start(new WriteObservingContext(context, this::countBytesWritten), services);
+    }
+
+    private void countBytesWritten(WriteBatch batch) {
+        for (WriteBatch.Operation operation : batch.operations()) {
+            if (operation instanceof WriteBatch.Put put) {
+                bytesWritten += put.key().size() + put.value().size();
+            }
+        }
     }
 
     /**
@@ -283,81 +286,6 @@ final class InspectedServer implements Node {
             openSnapshots -= open ? 1 : 0;
             open = false;
             view.close();
-        }
-    }
-
-    /** Passes all calls of the Raft implementation to the node's own context, and counts the bytes that it writes. */
-    private final class MeteredContext implements NodeContext, Storage {
-        private final NodeContext context;
-
-        MeteredContext(NodeContext context) {
-            this.context = context;
-        }
-
-        @Override
-        public Storage storage() {
-            return this;
-        }
-
-        @Override
-        public void write(Durability durability, WriteBatch batch) {
-            for (WriteBatch.Operation operation : batch.operations()) {
-                if (operation instanceof WriteBatch.Put put) {
-                    bytesWritten += put.key().size() + put.value().size();
-                }
-            }
-            context.storage().write(durability, batch);
-        }
-
-        @Override
-        public StorageView view() {
-            return context.storage().view();
-        }
-
-        @Override
-        public Optional<ByteString> get(String keyspace, ByteString key) {
-            return context.storage().get(keyspace, key);
-        }
-
-        @Override
-        public Cursor scan(String keyspace, ByteString from, ByteString to) {
-            return context.storage().scan(keyspace, from, to);
-        }
-
-        @Override
-        public Address self() {
-            return context.self();
-        }
-
-        @Override
-        public long nowMicros() {
-            return context.nowMicros();
-        }
-
-        @Override
-        public void setTimer(String name, Duration delay, Runnable task) {
-            context.setTimer(name, delay, task);
-        }
-
-        @Override
-        public void cancelTimer(String name) {
-            context.cancelTimer(name);
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return context.random();
-        }
-
-        @Override
-        public <Q, R> void call(
-                Address peer, MethodDescriptor<Q, R> rpc, Q request, CallOptions options, Consumer<R> onReply) {
-            context.call(peer, rpc, request, options, onReply);
-        }
-
-        @Override
-        public void trace(TraceEvent event) {
-            context.trace(event);
         }
     }
 }

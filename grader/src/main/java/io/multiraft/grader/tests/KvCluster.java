@@ -39,7 +39,7 @@ public final class KvCluster extends ServerGroup {
     private final Implementations implementations;
     private final KvHistoryChecker historyChecker = new KvHistoryChecker();
     private int clientCount;
-    private final Map<String, Integer> reportCounts = new HashMap<>();
+    private int compactions;
     private final Map<Address, Long> appliedIndexAtBoot = new HashMap<>();
 
     /** Boots {@code size} servers. */
@@ -56,8 +56,9 @@ public final class KvCluster extends ServerGroup {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {
                 if (effect instanceof NodeEffect.Report report) {
-                    reportCounts.merge(report.kind(), 1, Integer::sum);
-                    if (report.kind().equals("booted")) {
+                    if (report.kind().equals("compacted")) {
+                        compactions++;
+                    } else if (report.kind().equals("booted")) {
                         appliedIndexAtBoot.put(node.address(), report.number());
                     }
                 }
@@ -160,7 +161,7 @@ public final class KvCluster extends ServerGroup {
 
     /** Number of log compactions so far on all servers together. */
     public int compactions() {
-        return reportCounts.getOrDefault("compacted", 0);
+        return compactions;
     }
 
     /** All keys that a server's storage holds in the {@code data} keyspace. */

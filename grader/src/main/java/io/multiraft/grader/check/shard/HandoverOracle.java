@@ -35,7 +35,7 @@ public final class HandoverOracle implements Observer {
     private final Set<Transfer> completed = new HashSet<>();
 
     /** The completed transfers for which a Delete request has then gone back to the previous owner. */
-    private final Set<Transfer> withDelete = new HashSet<>();
+    private final Set<Transfer> deletionRequested = new HashSet<>();
 
     /**
      * Creates an oracle.
@@ -57,7 +57,7 @@ public final class HandoverOracle implements Observer {
             DeleteRequest request = message.parse(DeleteRequest.parser());
             transferOf(new Handover(request.getBucket(), request.getVersion()), message.to(), message.from())
                     .filter(completed::contains)
-                    .ifPresent(withDelete::add);
+                    .ifPresent(deletionRequested::add);
         }
     }
 
@@ -111,11 +111,11 @@ public final class HandoverOracle implements Observer {
      */
     public Optional<String> findMissingDelete() {
         return configs.lastTransfers().stream()
-                .filter(transfer -> !withDelete.contains(transfer))
+                .filter(transfer -> !deletionRequested.contains(transfer))
                 .findFirst()
                 .map(transfer -> "group " + transfer.fromGid() + " has not received a Delete request for bucket "
-                        + transfer.handover().bucket() + ", which it lost with version "
-                        + transfer.handover().version() + ", from group " + transfer.toGid()
-                        + " after the last chunk.");
+                        + transfer.handover().bucket() + " and version "
+                        + transfer.handover().version()
+                        + " since the last chunk. Group " + transfer.toGid() + ", the new owner, must send it.");
     }
 }

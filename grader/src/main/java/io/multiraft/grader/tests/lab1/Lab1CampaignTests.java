@@ -25,7 +25,7 @@ final class Lab1CampaignTests {
             title = "logs stay consistent and commands are committed under random network faults",
             runs = 900,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "commitsWithoutAServer>=0.25"})
+            requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "commitsDuringOutages>=0.25"})
     void replicationUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.REPLICATION);
     }
@@ -41,7 +41,7 @@ final class Lab1CampaignTests {
                 "leaders>=1.5",
                 "faults>=2",
                 "committed>=20",
-                "commitsWithoutAServer>=0.25",
+                "commitsDuringOutages>=0.25",
                 "recoveryChecks>=2"
             })
     void persistenceUnderRandomFaults(RaftTrial trial) {
@@ -58,7 +58,7 @@ final class Lab1CampaignTests {
                 "leaders>=1.5",
                 "faults>=2",
                 "committed>=20",
-                "commitsWithoutAServer>=0.25",
+                "commitsDuringOutages>=0.25",
                 "snapshots>=1"
             })
     void compactionUnderRandomFaults(RaftTrial trial) {
