@@ -18,6 +18,7 @@ public final class Message {
     private final Address from;
     private final Address to;
     private final String method;
+    private final String methodName;
     private final ByteString payload;
     private final long callId;
     private final int callerIncarnation;
@@ -45,6 +46,7 @@ public final class Message {
         this.from = from;
         this.to = to;
         this.method = method;
+        this.methodName = request != null ? request.methodName : method.substring(method.lastIndexOf('/') + 1);
         this.payload = payload;
         this.callId = callId;
         this.callerIncarnation = callerIncarnation;
@@ -119,7 +121,7 @@ public final class Message {
 
     /** Name of the method without its service. */
     public String methodName() {
-        return method.substring(method.lastIndexOf('/') + 1);
+        return methodName;
     }
 
     /** The serialised message. */

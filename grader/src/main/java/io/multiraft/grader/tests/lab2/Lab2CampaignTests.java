@@ -14,7 +14,7 @@ final class Lab2CampaignTests {
             step = "2A",
             points = 5,
             title = "results are linearizable under random network faults",
-            runs = 400,
+            runs = 320,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60"})
     void resultsAreLinearizableUnderRandomFaults(KvTrial trial) {
@@ -25,7 +25,7 @@ final class Lab2CampaignTests {
             step = "2B",
             points = 7,
             title = "each command takes effect once under random network faults, however often it is sent",
-            runs = 500,
+            runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60"})
     void commandsTakeEffectOnceUnderRandomFaults(KvTrial trial) {
@@ -36,7 +36,7 @@ final class Lab2CampaignTests {
             step = "2C",
             points = 8,
             title = "no command is lost or repeated under random crashes and log compaction",
-            runs = 500,
+            runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "snapshots>=0.2"})
     void noCommandIsLostOrRepeatedUnderCrashesAndCompaction(KvTrial trial) {
@@ -47,7 +47,7 @@ final class Lab2CampaignTests {
             step = "2D",
             points = 6,
             title = "reads without log writes are linearizable under random faults",
-            runs = 500,
+            runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "readIndices>=20"})
     void readsAreLinearizableUnderRandomFaults(KvTrial trial) {

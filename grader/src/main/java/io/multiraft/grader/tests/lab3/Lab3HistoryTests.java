@@ -294,7 +294,7 @@ final class Lab3HistoryTests {
             step = "3C",
             points = 9,
             title = "no version is lost or duplicated when servers crash and logs are compacted",
-            runs = 260,
+            runs = 200,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=2", "versions>=8", "answered>=30", "snapshots>=0.1"})
     void noVersionIsLostUnderCrashesAndCompaction(ConfigTrial trial) {

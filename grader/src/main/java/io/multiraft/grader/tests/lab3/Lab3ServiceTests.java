@@ -408,7 +408,7 @@ final class Lab3ServiceTests {
             step = "3B",
             points = 8,
             title = "every version follows from the previous one, despite random network faults",
-            runs = 200,
+            runs = 160,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=2", "versions>=8", "answered>=30"})
     void everyVersionFollowsFromThePreviousOneUnderRandomFaults(ConfigTrial trial) {

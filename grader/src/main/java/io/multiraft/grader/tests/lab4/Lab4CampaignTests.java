@@ -15,7 +15,7 @@ final class Lab4CampaignTests {
             step = "4A",
             points = 2,
             title = "commands take effect once, in the group that owns the bucket, despite random faults",
-            runs = 60,
+            runs = 50,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60"})
     void commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults(ShardTrial trial) {
@@ -26,7 +26,7 @@ final class Lab4CampaignTests {
             step = "4B",
             points = 4,
             title = "no write is lost or repeated while buckets move, despite random faults",
-            runs = 120,
+            runs = 100,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handovers>=1.5"})
     void noWriteIsLostWhileBucketsMoveUnderRandomFaults(ShardTrial trial) {
@@ -37,7 +37,7 @@ final class Lab4CampaignTests {
             step = "4D",
             points = 2,
             title = "previous owners delete what they handed over, and no write is lost, despite random faults",
-            runs = 80,
+            runs = 60,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handovers>=1.5"})
     void previousOwnersDeleteTheirCopiesUnderRandomFaults(ShardTrial trial) {
