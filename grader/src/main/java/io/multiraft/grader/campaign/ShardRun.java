@@ -184,21 +184,17 @@ public final class ShardRun extends StoreRun {
         awaitAllApplied();
         List<Address> servers =
                 system.groups().get(system.configs().ownerOf(bucket)).servers();
-        long bytesBefore = servers.stream().mapToLong(this::dataBytes).max().orElseThrow();
+        long bytesBefore = servers.stream().mapToLong(system::dataBytes).max().orElseThrow();
         changes.moveToAnotherGroup(bucket);
         awaitMigration();
         awaitDeletion(() -> servers.stream()
-                .filter(server -> dataBytes(server) > bytesBefore - LARGE_VALUE_BYTES / 2)
+                .filter(server -> system.dataBytes(server) > bytesBefore - LARGE_VALUE_BYTES / 2)
                 .findFirst()
-                .map(server ->
-                        server + " still stores " + dataBytes(server) + " bytes of data. Its group has handed over"
-                                + " bucket " + bucket + ", which contains a value of more than " + LARGE_VALUE_BYTES
-                                + " bytes. Before this handover, no server of the group stored more than " + bytesBefore
-                                + " bytes."));
-    }
-
-    private long dataBytes(Address server) {
-        return simulation.node(server).currentImage().sizeBytes("data");
+                .map(server -> server + " still stores " + system.dataBytes(server)
+                        + " bytes of data. Its group has handed over"
+                        + " bucket " + bucket + ", which contains a value of more than " + LARGE_VALUE_BYTES
+                        + " bytes. Before this handover, no server of the group stored more than " + bytesBefore
+                        + " bytes."));
     }
 
     /** Waits until {@code findGarbage} finds nothing. */

@@ -21,6 +21,7 @@ import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
+import io.multiraft.grader.harness.ServiceData;
 import io.multiraft.grader.harness.ShardHarness;
 import io.multiraft.grader.harness.TrackedKeys;
 import io.multiraft.grader.harness.WrittenRecords;
@@ -83,6 +84,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final KnownConfigs configs;
     private final TrackedKeys trackedKeys;
     private final WrittenRecords writtenRecords;
+    private final ServiceData serviceData = new ServiceData();
     private final BucketOracle bucketOracle;
     private final HandoverOracle handoverOracle;
     private final ShardTriggerEvents triggerEvents;
@@ -171,7 +173,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                                 configServers.servers(),
                                 options,
                                 trackedKeys,
-                                writtenRecords))));
+                                writtenRecords,
+                                serviceData))));
     }
 
     /** Adds a client under test. */
@@ -245,6 +248,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     /** The gid of the group that {@code server} belongs to; empty if it belongs to none. */
     public Optional<Long> gidOf(Address server) {
         return Optional.ofNullable(gidByServer.get(server));
+    }
+
+    /** Number of bytes that a server of a group stores, not counting what its Raft has written. */
+    public long dataBytes(Address server) {
+        return serviceData.sizeBytes(simulation.node(server).currentImage());
     }
 
     /** Number of buckets. */

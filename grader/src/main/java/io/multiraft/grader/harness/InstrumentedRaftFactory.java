@@ -15,6 +15,7 @@ import io.multiraft.raft.RoleListener;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Wraps the Raft implementation under test and the service on top of it. Reports to the observers of the run which
@@ -28,16 +29,28 @@ final class InstrumentedRaftFactory implements RaftFactory {
     private final RaftFactory delegate;
     private final Consumer<NodeEffect> report;
     private final Consumer<Long> afterChange;
+    private final UnaryOperator<NodeContext> wrapContext;
+
+    /** Creates a wrapper that passes the service's context to Raft unchanged. */
+    InstrumentedRaftFactory(RaftFactory delegate, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
+        this(delegate, report, afterChange, UnaryOperator.identity());
+    }
 
     /**
      * Creates a wrapper.
      *
      * @param afterChange called with the applied index after each applied entry and each installed snapshot
+     * @param wrapContext applied to the context with which the service starts Raft
      */
-    InstrumentedRaftFactory(RaftFactory delegate, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
+    InstrumentedRaftFactory(
+            RaftFactory delegate,
+            Consumer<NodeEffect> report,
+            Consumer<Long> afterChange,
+            UnaryOperator<NodeContext> wrapContext) {
         this.delegate = delegate;
         this.report = report;
         this.afterChange = afterChange;
+        this.wrapContext = wrapContext;
     }
 
     @Override
@@ -92,7 +105,7 @@ final class InstrumentedRaftFactory implements RaftFactory {
         @Override
         public void start(NodeContext context, Services services) {
             RaftStatusTask.register(services, raft::status);
-            raft.start(context, services);
+            raft.start(wrapContext.apply(context), services);
         }
 
         @Override

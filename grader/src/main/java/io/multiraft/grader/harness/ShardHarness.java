@@ -24,6 +24,7 @@ public final class ShardHarness {
      * @param members addresses of the group
      * @param keys the keys whose values are reported with each write
      * @param records collects the records that the writes of clients put into the state
+     * @param data observes where the server stores its data
      */
     public static NodeRuntime.NodeFactory serverFactory(
             Implementations implementations,
@@ -32,18 +33,19 @@ public final class ShardHarness {
             List<Address> configServers,
             ShardOptions options,
             TrackedKeys keys,
-            WrittenRecords records) {
+            WrittenRecords records,
+            ServiceData data) {
         return report -> {
             InstrumentedShardFactory shard =
                     new InstrumentedShardFactory(implementations.shard(), report, keys, records);
             ShardLayers layers = new ShardLayers(
-                    new InstrumentedRaftFactory(implementations.raft(), report, shard::afterChange),
+                    new InstrumentedRaftFactory(implementations.raft(), report, shard::afterChange, data::observeRaft),
                     implementations.service(),
                     implementations.kvStore(),
                     shard);
             ShardServer server = new ShardServer(layers, gid, members, configServers, options);
             return (context, services) -> {
-                server.start(context, services);
+                server.start(data.observeServer(context), services);
                 shard.registerTask(services);
             };
         };

@@ -404,13 +404,6 @@ public class ServerGroup extends SystemUnderTest {
         return traffic.of(address(node)).incomingPartialSnapshots;
     }
 
-    /** Size of the {@code data} keyspaces of all servers together, in bytes. */
-    public final long dataBytes() {
-        return members.stream()
-                .mapToLong(member -> simulation.node(member).currentImage().sizeBytes("data"))
-                .sum();
-    }
-
     /**
      * Bytes that Raft stores on a server: everything except the records of the state machine. A server may keep the
      * snapshot chunks that it has received, so outside of the keyspaces {@code raft} and {@code data}, up to the size

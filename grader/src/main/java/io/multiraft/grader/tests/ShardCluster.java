@@ -426,7 +426,7 @@ public final class ShardCluster extends SystemUnderTest {
             long valueBytes = valueBytesIn(buckets);
             long limit = buckets.isEmpty() ? MAX_EMPTY_GROUP_BYTES : 4 * valueBytes / 3 + MAX_METADATA_BYTES;
             for (Address server : group.getValue().members) {
-                long stored = simulation.node(server).currentImage().sizeBytes("data");
+                long stored = system.dataBytes(server);
                 if (stored > limit) {
                     return Optional.of(server + " stores " + stored + " bytes of data. Its group owns "
                             + (buckets.isEmpty()
@@ -449,7 +449,12 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Size of the {@code data} keyspaces of all groups together, in bytes. */
     public long dataBytes() {
-        return groups.values().stream().mapToLong(ServerGroup::dataBytes).sum();
+        return groups.keySet().stream().mapToLong(this::dataBytes).sum();
+    }
+
+    /** Number of bytes of data that the servers of one group store together. */
+    public long dataBytes(long gid) {
+        return groups.get(gid).members.stream().mapToLong(system::dataBytes).sum();
     }
 
     // ---- faults -----------------------------------------------------------------------------------------------------

@@ -46,12 +46,28 @@ public final class LogGrowthChecker implements Observer {
         }
     }
 
+    /** Number of write requests from clients so far, including duplicates. */
+    public long writeRequests() {
+        return writeRequests;
+    }
+
     /**
-     * Checks the length of the log at the end of a run. Each write request and each no-op explains one entry. Half the
-     * number of reads is added as a margin for other entries that a service may propose.
+     * Checks a period without write requests. Unlike in {@link #checkReadsBypassLog}, servers cannot raise the limit by
+     * making clients repeat their writes.
      */
+    public static void checkPeriodWithoutWrites(int reads, long newEntries, int newLeaders) {
+        Violation.unless(
+                newEntries <= allowanceWithoutWrites(reads, newLeaders),
+                Property.SIZE_BUDGET,
+                () -> "Reads must write nothing to the log, apart from one no-op per term. But " + newEntries
+                        + " entries were committed during the last " + reads
+                        + " reads, although the servers received no write request from a client. Leaders elected in that time: "
+                        + newLeaders + ".");
+    }
+
+    /** Checks the length of the log at the end of a run. Each write request explains one entry. */
     public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
-        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + reads.size() / 2;
+        long maxEntries = writeRequests + allowanceWithoutWrites(reads.size(), termsWithLeader);
         Violation.unless(
                 committedEntries <= maxEntries,
                 Property.SIZE_BUDGET,
@@ -59,5 +75,10 @@ public final class LogGrowthChecker implements Observer {
                         + " entries were committed, although the servers received only " + writeRequests
                         + " write requests from clients, including duplicates. Reads: " + reads.size()
                         + ". Terms with a leader: " + termsWithLeader + ".");
+    }
+
+    /** The no-ops, plus half the number of reads as a margin for other entries that a service may propose. */
+    private static long allowanceWithoutWrites(int reads, int termsWithLeader) {
+        return (long) MAX_NO_OPS_PER_TERM * termsWithLeader + reads / 2;
     }
 }

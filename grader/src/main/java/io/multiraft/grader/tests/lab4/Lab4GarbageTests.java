@@ -82,14 +82,14 @@ final class Lab4GarbageTests {
         cluster.leave(1);
         cluster.awaitSettled();
         long limit = 3 * GarbageChecker.MAX_EMPTY_GROUP_BYTES;
-        cluster.await(Duration.ofSeconds(20), () -> cluster.group(1).dataBytes() <= limit);
+        cluster.await(Duration.ofSeconds(20), () -> cluster.dataBytes(1) <= limit);
         cluster.expect(
-                cluster.group(1).dataBytes() <= limit,
+                cluster.dataBytes(1) <= limit,
                 Property.SIZE_BUDGET,
                 () -> "The three servers of group 1, which has lost all buckets, may store at most " + limit
                         + " bytes in total, which leaves no room for the sessions of its 60 clients, but 20 s after"
                         + " the handover they store "
-                        + cluster.group(1).dataBytes() + " bytes");
+                        + cluster.dataBytes(1) + " bytes");
     }
 
     /** Delays all Delete requests that are sent within the next {@code forMicros}, each by {@code delayMicros}. */
