@@ -2,8 +2,10 @@
 package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -26,16 +28,23 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.tests.hidden.HiddenExample;
 import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.service.Application;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -102,6 +111,22 @@ class SecretsOfTestsTest {
             });
             run.execute();
         }
+    }
+
+    @Test
+    @SuppressWarnings({"rawtypes", "unchecked"})
+    void codeCannotLearnTheClassOfAnObjectBySendingIt() {
+        Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
+        MethodDescriptor rpc = RaftServiceGrpc.getRequestVoteMethod();
+        List<Throwable> errors = new ArrayList<>();
+        simulation.addNode(
+                new Address("n1"),
+                report -> (context, services) -> errors.add(catchThrowable(
+                        () -> context.call(context.self(), rpc, HIDDEN_TEST, CallOptions.DEFAULT, reply -> {}))));
+        simulation.runUntil(1_000_000);
+
+        assertThat(errors).hasSize(1);
+        assertThat(errors.get(0)).hasMessage("the message to send must have the type RequestVoteRequest");
     }
 
     @Test
