@@ -14,10 +14,12 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -66,9 +68,10 @@ public final class RaftRun extends ScheduledRun {
     private final List<ByteString> acceptedDuringFaults = new ArrayList<>();
     private final List<ByteString> acceptedAfterFaults = new ArrayList<>();
     private long proposedCommands;
-    private List<Address> lastUnreachable = List.of();
-    private long lastCommitted;
     private long commitsDuringOutages;
+
+    /** For commands that are not applied yet: the servers that have been unreachable since the proposal. */
+    private final Map<ByteString, Set<Address>> proposedDuringOutage = new HashMap<>();
 
     /** The highest term in which a final command was accepted. */
     private long finalTerm;
@@ -136,29 +139,39 @@ public final class RaftRun extends ScheduledRun {
         // usually only to the leader; sometimes to all servers, because a deposed leader may still accept commands
         boolean toAll = random.chancePermille(300);
         Optional<Address> leader = group.monitor().leader();
-        countCommitsDuringOutages(leader);
+        List<Address> unreachable = unreachableServers(leader);
+        countCommitsDuringOutages(unreachable);
         for (Address member : group.servers()) {
             if (toAll || leader.isEmpty() || member.equals(leader.get())) {
                 ByteString command = command("c" + ++proposedCommands);
-                propose(member, command, entry -> acceptedDuringFaults.add(command));
+                propose(member, command, entry -> {
+                    acceptedDuringFaults.add(command);
+                    proposedDuringOutage.put(command, new HashSet<>(unreachable));
+                });
             }
         }
         long interval = schedule.workload(PROPOSAL_INTERVAL);
         simulation.after(random.nextLong(interval / 2, interval * 3 / 2 + 1), this::proposeNow);
     }
 
-    /** Counts the entries that were committed since the last call, if a server was unreachable then and still is. */
-    private void countCommitsDuringOutages(Optional<Address> leader) {
-        List<Address> unreachable = group.servers().stream()
+    /** The servers that are down, or that the leader cannot reach. */
+    private List<Address> unreachableServers(Optional<Address> leader) {
+        return group.servers().stream()
                 .filter(server -> !simulation.node(server).isUp()
                         || leader.filter(from -> simulation.isCut(from, server)).isPresent())
                 .toList();
-        long committed = group.monitor().committedIndex();
-        if (!Collections.disjoint(unreachable, lastUnreachable)) {
-            commitsDuringOutages += committed - lastCommitted;
-        }
-        lastUnreachable = unreachable;
-        lastCommitted = committed;
+    }
+
+    /**
+     * Counts the commands that were proposed and applied while the same server was unreachable. Earlier commands do not
+     * count, because this server may have confirmed them just in time.
+     */
+    private void countCommitsDuringOutages(List<Address> unreachable) {
+        proposedDuringOutage.values().forEach(servers -> servers.retainAll(unreachable));
+        proposedDuringOutage.values().removeIf(Set::isEmpty);
+        int before = proposedDuringOutage.size();
+        proposedDuringOutage.keySet().removeIf(proposals::isApplied);
+        commitsDuringOutages += before - proposedDuringOutage.size();
     }
 
     private void propose(Address member, ByteString command, Consumer<RaftHarness.ProposedEntry> onAccepted) {
