@@ -61,8 +61,8 @@ public final class LogGrowthChecker implements Observer {
                 Property.SIZE_BUDGET,
                 () -> "Reads must write nothing to the log, apart from one no-op per term. But " + newEntries
                         + " entries were committed during the last " + reads
-                        + " reads, although the servers received no write request from a client. Leaders elected in that time: "
-                        + newLeaders + ".");
+                        + " reads, although the servers received no write request from a client."
+                        + " Leaders elected in that time: " + newLeaders + ".");
     }
 
     /** Checks the length of the log at the end of a run. Each write request explains one entry. */
