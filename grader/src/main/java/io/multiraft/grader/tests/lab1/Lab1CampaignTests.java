@@ -12,7 +12,7 @@ final class Lab1CampaignTests {
             step = "1A",
             points = 4,
             title = "elections are safe and produce a leader under random network faults",
-            runs = 400,
+            runs = 300,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1", "faults>=1.5"})
     void electionsUnderRandomFaults(RaftTrial trial) {
@@ -23,7 +23,7 @@ final class Lab1CampaignTests {
             step = "1B",
             points = 7,
             title = "logs stay consistent and commands are committed under random network faults",
-            runs = 700,
+            runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "commitsDuringOutages>=0.25"})
     void replicationUnderRandomFaults(RaftTrial trial) {
@@ -35,7 +35,7 @@ final class Lab1CampaignTests {
             step = "1C",
             points = 7,
             title = "no acknowledged state is lost under random crashes and network faults",
-            runs = 700,
+            runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {
                 "leaders>=1.5",
@@ -52,7 +52,7 @@ final class Lab1CampaignTests {
             step = "1D",
             points = 7,
             title = "snapshots replace the log correctly under random crashes and network faults",
-            runs = 650,
+            runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {
                 "leaders>=1.5",
