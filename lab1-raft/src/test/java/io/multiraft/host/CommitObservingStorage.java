@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host;
 
-import com.google.protobuf.ByteString;
 import io.multiraft.host.storage.DurableStorage;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
-import io.multiraft.storage.StorageView;
+import io.multiraft.storage.ForwardingStorage;
 import io.multiraft.storage.WriteBatch;
-import java.util.Optional;
 
 /** Delegates to another storage, and notifies a test when a commit starts and when it completes. */
-final class CommitObservingStorage implements DurableStorage {
+final class CommitObservingStorage extends ForwardingStorage implements DurableStorage {
 
     /** Is notified of commits, on the node's thread. */
     interface CommitListener {
@@ -26,6 +23,7 @@ final class CommitObservingStorage implements DurableStorage {
     private boolean hasDurableWrites;
 
     CommitObservingStorage(DurableStorage engine, CommitListener listener) {
+        super(engine);
         this.engine = engine;
         this.listener = listener;
     }
@@ -48,21 +46,6 @@ final class CommitObservingStorage implements DurableStorage {
         engine.commit();
         hasDurableWrites = false;
         listener.commitCompleted();
-    }
-
-    @Override
-    public Optional<ByteString> get(String keyspace, ByteString key) {
-        return engine.get(keyspace, key);
-    }
-
-    @Override
-    public Cursor scan(String keyspace, ByteString from, ByteString to) {
-        return engine.scan(keyspace, from, to);
-    }
-
-    @Override
-    public StorageView view() {
-        return engine.view();
     }
 
     @Override

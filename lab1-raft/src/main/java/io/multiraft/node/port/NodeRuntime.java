@@ -13,10 +13,9 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
 import io.multiraft.node.Services;
 import io.multiraft.node.TraceEvent;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
+import io.multiraft.storage.ForwardingStorage;
 import io.multiraft.storage.Storage;
-import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -74,7 +72,7 @@ public final class NodeRuntime implements NodePort {
      */
     public NodeRuntime(Address self, NodeFactory nodeFactory, Storage storage, RandomGenerator random) {
         this.self = self;
-        this.storage = storage;
+        this.storage = new RecordingStorage(storage);
         this.random = random;
         this.node = nodeFactory.create(effect -> effects.add(effect));
     }
@@ -216,7 +214,6 @@ public final class NodeRuntime implements NodePort {
     }
 
     private final class Context implements NodeContext {
-        private final Storage recordingStorage = new RecordingStorage();
 
         @Override
         public Address self() {
@@ -255,7 +252,7 @@ public final class NodeRuntime implements NodePort {
 
         @Override
         public Storage storage() {
-            return recordingStorage;
+            return storage;
         }
 
         @Override
@@ -281,26 +278,15 @@ public final class NodeRuntime implements NodePort {
         }
     }
 
-    private final class RecordingStorage implements Storage {
+    private final class RecordingStorage extends ForwardingStorage {
+        RecordingStorage(Storage delegate) {
+            super(delegate);
+        }
+
         @Override
         public void write(Durability durability, WriteBatch batch) {
-            storage.write(durability, batch);
+            super.write(durability, batch);
             addEffect(new NodeEffect.Write(durability, batch));
-        }
-
-        @Override
-        public Optional<ByteString> get(String keyspace, ByteString key) {
-            return storage.get(keyspace, key);
-        }
-
-        @Override
-        public Cursor scan(String keyspace, ByteString from, ByteString to) {
-            return storage.scan(keyspace, from, to);
-        }
-
-        @Override
-        public StorageView view() {
-            return storage.view();
         }
     }
 }

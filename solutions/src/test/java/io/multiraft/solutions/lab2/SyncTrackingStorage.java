@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.solutions.lab2;
 
-import com.google.protobuf.ByteString;
 import io.multiraft.host.storage.DurableStorage;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
-import io.multiraft.storage.StorageView;
+import io.multiraft.storage.ForwardingStorage;
 import io.multiraft.storage.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** A storage engine that delegates to another one and tracks which of the test's tokens have been synced to disk. */
-final class SyncTrackingStorage implements DurableStorage {
+final class SyncTrackingStorage extends ForwardingStorage implements DurableStorage {
     private static final Pattern TOKEN = Pattern.compile("<\\d+>");
 
     private final DurableStorage delegate;
@@ -29,6 +26,7 @@ final class SyncTrackingStorage implements DurableStorage {
      * @param ignoresDurability whether durable writes are executed as relaxed ones, to simulate a faulty engine
      */
     SyncTrackingStorage(DurableStorage delegate, boolean ignoresDurability) {
+        super(delegate);
         this.delegate = delegate;
         this.ignoresDurability = ignoresDurability;
     }
@@ -64,21 +62,6 @@ final class SyncTrackingStorage implements DurableStorage {
         delegate.commit();
         synced.addAll(unsynced);
         unsynced.clear();
-    }
-
-    @Override
-    public Optional<ByteString> get(String keyspace, ByteString key) {
-        return delegate.get(keyspace, key);
-    }
-
-    @Override
-    public Cursor scan(String keyspace, ByteString from, ByteString to) {
-        return delegate.scan(keyspace, from, to);
-    }
-
-    @Override
-    public StorageView view() {
-        return delegate.view();
     }
 
     @Override
