@@ -146,7 +146,9 @@ public final class RaftRun extends ScheduledRun {
                 ByteString command = command("c" + ++proposedCommands);
                 propose(member, command, entry -> {
                     acceptedDuringFaults.add(command);
-                    proposedDuringOutage.put(command, new HashSet<>(unreachable));
+                    if (!unreachable.isEmpty()) {
+                        proposedDuringOutage.put(command, new HashSet<>(unreachable));
+                    }
                 });
             }
         }
