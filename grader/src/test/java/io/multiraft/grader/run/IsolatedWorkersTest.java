@@ -1,26 +1,61 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.run.SecretsOfTestsTest.HIDDEN_TEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.mutants.PatchFile;
+import io.multiraft.grader.mutants.PatchRepository;
+import io.multiraft.grader.mutants.PatchRunner;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs code in the child processes of isolated grading. */
 class IsolatedWorkersTest {
+    private static final Path REPOSITORY = Path.of(System.getProperty("lab.home"));
+    private static final TestCatalogue CATALOGUE = new TestCatalogue();
+    private static final TestMethod VISIBLE_TEST = CATALOGUE
+            .select(List.of("aLeaderIsElectedAndRemainsLeaderWithoutFaults"))
+            .get(0)
+            .method();
+
     private static final String KILLED_BY_SIGKILL = "137";
     private static final String ENDED_BY_ITSELF = "1";
 
+    /** Number of runs of each test in which a patch is compared. */
+    private static final long COMPARED_RUNS = 5;
+
     @TempDir
     private Path home;
+
+    private static Workers isolatedWorkers() {
+        return new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS);
+    }
+
+    private static RunRequest request(TestMethod test, CompiledLayers classes) {
+        return new RunRequest.Runs(test, classes, List.of(1L));
+    }
+
+    /** Compiles a Raft that has {@code field} in its factory, and executes {@code start} when a server starts. */
+    private CompiledLayers raftWith(String field, String start) throws IOException {
+        new HostileSubmission("raft", Map.of(), Map.of("factory", field, "start", start)).writeTo(home, home);
+        return new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
+    }
 
     @Test
     void theWorkOfAKilledProcessIsRepeated() throws IOException {
@@ -39,16 +74,94 @@ class IsolatedWorkersTest {
         String field = "static final java.util.List<int[]> STARTS = java.util.List.of(new int[1]);";
         String start = "if (RaftNodeFactory.STARTS.get(0)[0]++ > 0) Runtime.getRuntime().halt(" + exitCode + ");"
                 + " throw new IllegalStateException(\"the server has started\");";
-        new HostileSubmission("ends", Map.of(), Map.of("factory", field, "start", start)).writeTo(home, home);
-        CompiledLayers classes = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
-        TestCase test = new TestCatalogue()
-                .select(List.of("aLeaderIsElectedAndRemainsLeaderWithoutFaults"))
-                .get(0);
-        RunRequest request = new RunRequest.Runs(test.method(), classes, List.of(1L));
+        RunRequest request = request(VISIBLE_TEST, raftWith(field, start));
 
-        try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
+        try (Workers workers = isolatedWorkers()) {
             assertThat(workers.execute(request).message()).contains("the server has started");
             return workers.execute(request);
         }
+    }
+
+    @Test
+    void hiddenTestsDoNotRunCodeThatReadsTheClock() throws IOException {
+        CompiledLayers classes =
+                raftWith("", "throw new IllegalStateException(\"ran at \" + System.currentTimeMillis());");
+
+        try (Workers workers = isolatedWorkers()) {
+            assertThat(workers.execute(request(HIDDEN_TEST, classes)).property())
+                    .isEqualTo(Property.DETERMINISM);
+        }
+    }
+
+    @Test
+    void codeCannotCarryDataFromAHiddenTestIntoAVisibleOne() throws IOException {
+        String field =
+                "static final java.util.List<java.util.List<Integer>> SIZES = java.util.List.of(new java.util.ArrayList<>());";
+        String start = """
+                RaftNodeFactory.SIZES.get(0).add(config.members().size());
+                throw new IllegalStateException("sizes " + RaftNodeFactory.SIZES.get(0));
+                """;
+        CompiledLayers classes = raftWith(field, start);
+
+        try (Workers workers = isolatedWorkers()) {
+            assertThat(workers.execute(request(HIDDEN_TEST, classes)).message()).contains("sizes [9]");
+            assertThat(workers.execute(request(VISIBLE_TEST, classes)).message())
+                    .contains("sizes [2]");
+        }
+    }
+
+    /**
+     * Checks only one mutant by default. To select other patches, use for example {@code -Disolated.mutants=lab1,ID} or
+     * {@code -Disolated.variants=all}.
+     */
+    @TestFactory
+    Stream<DynamicTest> patchesHaveTheSameOutcomesWithAndWithoutIsolation() {
+        PatchRunner compiler = new PatchRunner(REPOSITORY, 1, 0, 1);
+        Workers plain = new WorkerPool(1);
+        return Stream.concat(
+                        comparisons(
+                                compiler, plain, PatchFile.Kind.MUTANT, "mutants", "cs-86-other-bucket-count-accepted"),
+                        comparisons(compiler, plain, PatchFile.Kind.VARIANT, "variants", ""))
+                .onClose(compiler::close)
+                .onClose(plain::close);
+    }
+
+    private static Stream<DynamicTest> comparisons(
+            PatchRunner compiler, Workers plain, PatchFile.Kind kind, String folder, String defaultTargets) {
+        List<String> targets = Splitter.on(',')
+                .omitEmptyStrings()
+                .splitToList(System.getProperty("isolated." + folder, defaultTargets));
+        return new PatchRepository(REPOSITORY.resolve("grader/src/test").resolve(folder))
+                .select(targets).stream()
+                        .map(entry -> DynamicTest.dynamicTest(entry.id(), () -> {
+                            PatchFile patch = PatchFile.read(entry.file(), kind);
+                            compare(entry.id(), patch.step(), compiler.compile(entry, patch), plain);
+                        }));
+    }
+
+    private static void compare(String patch, String step, CompiledLayers classes, Workers plain) {
+        Map<TestCase, RunOutcome> expected = outcomes(step, classes, plain);
+        try (Workers isolated = isolatedWorkers()) {
+            outcomes(step, classes, isolated)
+                    .forEach((test, outcome) -> assertThat(outcome)
+                            .as(patch + " in " + test.name())
+                            .returns(expected.get(test).status(), RunOutcome::status)
+                            .returns(expected.get(test).property(), RunOutcome::property)
+                            .returns(expected.get(test).totals(), RunOutcome::totals));
+        }
+        long passed = expected.values().stream().filter(RunOutcome::hasPassed).count();
+        System.out.println(
+                patch + ": " + passed + " of " + expected.size() + " tests pass, with and without isolation");
+    }
+
+    /** The outcomes of the first runs of all tests of {@code step}, after the final checks of the workers. */
+    private static Map<TestCase, RunOutcome> outcomes(String step, CompiledLayers classes, Workers workers) {
+        Map<TestCase, RunOutcome> outcomes = new LinkedHashMap<>();
+        for (TestCase test : CATALOGUE.select(List.of(step))) {
+            List<Long> seeds = RunSeeds.from(1).of(test.method(), 0, Math.min(test.runs(), COMPARED_RUNS));
+            outcomes.put(test, workers.execute(new RunRequest.Runs(test.method(), classes, seeds)));
+        }
+        outcomes.replaceAll((test, outcome) -> outcome.hasPassed() ? workers.confirm(test, outcome) : outcome);
+        return outcomes;
     }
 }

@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
@@ -18,9 +17,6 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.mutants.PatchFile;
-import io.multiraft.grader.mutants.PatchRepository;
-import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.raft.RaftFactory;
@@ -39,10 +35,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -201,62 +194,6 @@ class IsolationTest {
         ReplayedSubmission replayed = replay(record(submission, request).record());
         new TestRunner(replayed.implementations()).execute(request);
         return replayed.incarnations().get(0);
-    }
-
-    /**
-     * Checks only one mutant by default. To select other patches, use for example {@code -Disolated.mutants=lab1,ID} or
-     * {@code -Disolated.variants=all}.
-     */
-    @TestFactory
-    Stream<DynamicTest> patchesHaveTheSameOutcomesWhenTheyAreJudgedFromRecords() {
-        PatchRunner runner = new PatchRunner(Path.of(System.getProperty("lab.home")), 1, 0, 1);
-        return Stream.concat(
-                        comparisons(runner, PatchFile.Kind.MUTANT, "mutants", "cs-86-other-bucket-count-accepted"),
-                        comparisons(runner, PatchFile.Kind.VARIANT, "variants", ""))
-                .onClose(runner::close);
-    }
-
-    private static Stream<DynamicTest> comparisons(
-            PatchRunner runner, PatchFile.Kind kind, String folder, String defaultTargets) {
-        List<String> targets = Splitter.on(',')
-                .omitEmptyStrings()
-                .splitToList(System.getProperty("isolated." + folder, defaultTargets));
-        return new PatchRepository(Path.of(System.getProperty("lab.home"), "grader/src/test", folder))
-                .select(targets).stream()
-                        .map(entry -> DynamicTest.dynamicTest(entry.id(), () -> {
-                            PatchFile patch = PatchFile.read(entry.file(), kind);
-                            compareUpToFirstFailure(entry.id(), patch.step(), runner.compile(entry, patch));
-                        }));
-    }
-
-    /**
-     * Checks that the first run of each test of {@code step} has the same outcome with and without a record. If the run
-     * passes, also repeats each of its servers alone.
-     */
-    private static void compareUpToFirstFailure(String patch, String step, CompiledLayers classes) {
-        Implementations submission = new Implementations(classes);
-        Object[] factories = RepeatedIncarnation.factories(submission);
-        for (TestCase test : new TestCatalogue().select(List.of(step))) {
-            RunRequest request = request(test, classes);
-            RunOutcome expected = new TestRunner(submission).execute(request);
-            ReplayedSubmission replayed = replay(record(submission, request).record());
-            RunOutcome judged = new TestRunner(replayed.implementations()).execute(request);
-            String name = patch + " in " + test.name();
-            assertThat(replayed.problem()).as(name).isEmpty();
-            assertThat(judged)
-                    .as(name)
-                    .returns(expected.status(), RunOutcome::status)
-                    .returns(expected.property(), RunOutcome::property)
-                    .returns(expected.totals(), RunOutcome::totals);
-            if (!judged.hasPassed()) {
-                System.out.println(name + ": " + judged.property() + " with and without a record");
-                return;
-            }
-            assertThat(replayed.incarnations())
-                    .as(name)
-                    .allMatch(each -> Arrays.equals(
-                            RepeatedIncarnation.repeat(factories, each.input().toByteArray()), each.digest()));
-        }
     }
 
     @Test

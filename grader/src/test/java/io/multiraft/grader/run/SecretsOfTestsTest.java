@@ -21,9 +21,7 @@ import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.campaign.ShardProfile;
 import io.multiraft.grader.campaign.ShardRun;
 import io.multiraft.grader.campaign.ShardSchedules;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -41,21 +39,19 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.service.Application;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Students see the messages of their failed tests. So their code must not be able to leak seeds or details of hidden
  * tests through these messages.
  */
 class SecretsOfTestsTest {
-    private static final TestMethod HIDDEN_TEST =
+    static final TestMethod HIDDEN_TEST =
             new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName());
 
     private static TestMethod test(String name) {
@@ -127,36 +123,5 @@ class SecretsOfTestsTest {
 
         assertThat(errors).hasSize(1);
         assertThat(errors.get(0)).hasMessage("the message to send must have the type RequestVoteRequest");
-    }
-
-    @Test
-    void hiddenTestsDoNotRunCodeThatReadsTheClock(@TempDir Path home) throws IOException {
-        String start = "throw new IllegalStateException(\"ran at \" + System.currentTimeMillis());";
-        new HostileSubmission("reads-the-clock", Map.of(), Map.of("start", start)).writeTo(home, home);
-        CompiledLayers classes = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
-
-        try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
-            assertThat(workers.execute(request(HIDDEN_TEST, classes)).property())
-                    .isEqualTo(Property.DETERMINISM);
-        }
-    }
-
-    @Test
-    void codeCannotCarryDataFromAHiddenTestIntoAVisibleOne(@TempDir Path home) throws IOException {
-        String field =
-                "static final java.util.List<java.util.List<Integer>> SIZES = java.util.List.of(new java.util.ArrayList<>());";
-        String start = """
-                RaftNodeFactory.SIZES.get(0).add(config.members().size());
-                throw new IllegalStateException("sizes " + RaftNodeFactory.SIZES.get(0));
-                """;
-        new HostileSubmission("remembers-tests", Map.of(), Map.of("factory", field, "start", start))
-                .writeTo(home, home);
-        CompiledLayers classes = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.RAFT));
-        TestMethod visible = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-
-        try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
-            assertThat(workers.execute(request(HIDDEN_TEST, classes)).message()).contains("sizes [9]");
-            assertThat(workers.execute(request(visible, classes)).message()).contains("sizes [2]");
-        }
     }
 }
