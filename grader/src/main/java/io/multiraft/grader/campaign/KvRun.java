@@ -92,32 +92,13 @@ public final class KvRun extends StoreRun {
 
     @Override
     void checkFinalState() {
-        long writeRequests = logGrowth.writeRequests();
         super.checkFinalState();
         if (schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0) {
-            checkThatReadsAloneAppendNothing(writeRequests);
             logGrowth.checkReadsBypassLog(
                     group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
         }
         if (endsWithFailure()) {
             checkThatDataIsReplicated();
-        }
-    }
-
-    /**
-     * Reads all keys again. Checks nothing if a late duplicate of a write may still add an entry.
-     *
-     * @param earlierWriteRequests the number of write requests before the previous reads of all keys
-     */
-    private void checkThatReadsAloneAppendNothing(long earlierWriteRequests) {
-        long committed = group.monitor().committedIndex();
-        int leaders = group.monitor().countTermsWithLeader();
-        readAllKeys();
-        if (logGrowth.writeRequests() == earlierWriteRequests) {
-            LogGrowthChecker.checkPeriodWithoutWrites(
-                    KvHarness.KEYS.size(),
-                    group.monitor().committedIndex() - committed,
-                    group.monitor().countTermsWithLeader() - leaders);
         }
     }
 

@@ -22,6 +22,9 @@ public final class KvSchedules {
     /** One millisecond. All times are in microseconds. */
     private static final long MS = 1_000;
 
+    /** At least the number of clients in any run. */
+    private static final long ALL_CLIENTS = 9;
+
     private final KvProfile profile;
     private final KvFaultGenerator faultGenerator;
 
@@ -59,7 +62,7 @@ public final class KvSchedules {
                 network,
                 FaultGenerator.randomDisk(random),
                 faults,
-                randomWorkload(random));
+                randomWorkload(nodes, random));
     }
 
     /**
@@ -81,11 +84,11 @@ public final class KvSchedules {
         return duplicatesCommands ? Stream.empty() : Stream.of(fault);
     }
 
-    private Map<String, Long> randomWorkload(SimRandom random) {
+    private Map<String, Long> randomWorkload(int nodes, SimRandom random) {
         Map<String, Long> workload = new LinkedHashMap<>();
         workload.put(KvRun.CLIENTS, 2L + random.nextInt(3));
-        // the client under test always retries, so a run without retries uses only the grader's clients (9 means all)
-        workload.put(KvRun.GRADER_CLIENTS, profile.hasRetries() ? random.nextInt(3) : 9L);
+        // the client under test always retries, so a run without retries uses only the grader's clients
+        workload.put(KvRun.GRADER_CLIENTS, profile.hasRetries() ? random.nextInt(3) : ALL_CLIENTS);
         long[] thinkTimes = {30 * MS, 80 * MS, 200 * MS};
         workload.put(KvRun.THINK_TIME, thinkTimes[random.nextInt(thinkTimes.length)]);
         workload.put(KvRun.READ_PERMILLE, profile.isReadHeavy() ? 650L : random.chancePermille(300) ? 500L : 300L);
@@ -98,8 +101,16 @@ public final class KvSchedules {
         workload.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         workload.put(RaftRun.PAYLOAD_BYTES, random.chancePermille(300) ? 300L : 512L << 10);
         workload.put(RaftRun.CHECK_DURABILITY, profile.hasCrashes() ? 1L : 0L);
-        if (profile.isReadHeavy()) {
+        // the limit for the log depends on the number of terms, which a single server does not reveal in any message
+        if (profile.isReadHeavy() && nodes > 1) {
             workload.put(KvRun.CHECK_READS_BYPASS_LOG, 1L);
+            if (random.chancePermille(125)) {
+                // each repeated write may add an entry, so reads in the log could otherwise be passed off as such
+                // writes
+                workload.put(KvRun.GRADER_CLIENTS, ALL_CLIENTS);
+                workload.put(KvRun.RETRY_COMMANDS, 0L);
+                workload.put(KvRun.READ_PERMILLE, 900L);
+            }
         }
         return workload;
     }

@@ -5,6 +5,8 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
@@ -14,8 +16,8 @@ import java.util.Set;
 
 /**
  * Checks that reads do not go through the log. It compares the number of entries with the number of requests, so it
- * does not depend on how a service encodes its entries. Requests between servers do not count, and a repeated read
- * counts once. Each repeated write raises the limit, because it may be appended to the log again.
+ * does not depend on how a service encodes its entries. Requests between servers do not count, and a read counts
+ * once, if it has a result. Each repeated write raises the limit, because it may be appended to the log again.
  */
 public final class LogGrowthChecker implements Observer {
     /** A leader may append a no-op when it is elected, and its service may propose another one. */
@@ -24,7 +26,7 @@ public final class LogGrowthChecker implements Observer {
     private final List<Address> servers;
 
     /** Without duplicates, because a server can make a client repeat a request. */
-    private final Set<KvRequest> reads = new HashSet<>();
+    private final Set<KvRequest> answeredReads = new HashSet<>();
 
     private long writeRequests;
 
@@ -35,50 +37,44 @@ public final class LogGrowthChecker implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply() || !message.methodName().equals("DoCommand") || servers.contains(message.from())) {
-            return;
-        }
-        KvRequest request = message.parse(KvRequest.parser());
-        if (request.getCommand().getOperation() == Operation.GET) {
-            reads.add(request);
-        } else {
+        if (isClientCommand(message) && !isRead(message)) {
             writeRequests++;
         }
     }
 
-    /** Number of write requests from clients so far, including duplicates. */
-    public long writeRequests() {
-        return writeRequests;
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply()
+                && isClientCommand(message.request())
+                && isRead(message.request())
+                && hasResult(message.parse(KvReply.parser()))) {
+            answeredReads.add(message.request().parse(KvRequest.parser()));
+        }
     }
 
-    /**
-     * Checks a period without write requests. Unlike in {@link #checkReadsBypassLog}, servers cannot raise the limit by
-     * making clients repeat their writes.
-     */
-    public static void checkPeriodWithoutWrites(int reads, long newEntries, int newLeaders) {
-        Violation.unless(
-                newEntries <= allowanceWithoutWrites(reads, newLeaders),
-                Property.SIZE_BUDGET,
-                () -> "Reads must write nothing to the log, apart from one no-op per term. But " + newEntries
-                        + " entries were committed during the last " + reads
-                        + " reads, although the servers received no write request from a client."
-                        + " Leaders elected in that time: " + newLeaders + ".");
+    private boolean isClientCommand(Message message) {
+        return !message.isReply() && message.methodName().equals("DoCommand") && !servers.contains(message.from());
+    }
+
+    private static boolean isRead(Message request) {
+        return request.parse(KvRequest.parser()).getCommand().getOperation() == Operation.GET;
+    }
+
+    private static boolean hasResult(KvReply reply) {
+        return reply.getError() == ErrorCode.OK || reply.getError() == ErrorCode.NO_SUCH_KEY;
     }
 
     /** Checks the length of the log at the end of a run. Each write request explains one entry. */
     public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
-        long maxEntries = writeRequests + allowanceWithoutWrites(reads.size(), termsWithLeader);
+        // half the number of reads is a margin for other entries that a service may propose
+        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + answeredReads.size() / 2;
         Violation.unless(
                 committedEntries <= maxEntries,
                 Property.SIZE_BUDGET,
                 () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
                         + " entries were committed, although the servers received only " + writeRequests
-                        + " write requests from clients, including duplicates. Reads: " + reads.size()
+                        + " write requests from clients, including duplicates. Reads with a result: "
+                        + answeredReads.size()
                         + ". Terms with a leader: " + termsWithLeader + ".");
-    }
-
-    /** The no-ops, plus half the number of reads as a margin for other entries that a service may propose. */
-    private static long allowanceWithoutWrites(int reads, int termsWithLeader) {
-        return (long) MAX_NO_OPS_PER_TERM * termsWithLeader + reads / 2;
     }
 }
