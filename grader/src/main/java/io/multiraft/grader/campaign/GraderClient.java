@@ -203,7 +203,7 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
             case OK -> operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done();
             case NO_SUCH_KEY -> new KvResult.NoSuchKey();
             case TOO_LARGE -> new KvResult.TooLarge(reply.getLimitBytes());
-            default -> new KvResult.GaveUp(reply.getError().toString());
+            default -> new KvResult.GaveUp("the server replied " + reply.getError());
         };
     }
 }

@@ -77,7 +77,7 @@ public final class ShardRun extends StoreRun {
         ShardOptions options =
                 ShardOptions.DEFAULT.withService(serviceOptions()).withChunkBytes((int) schedule.workload(CHUNK_BYTES));
         this.system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        this.garbageChecker = new GarbageChecker(simulation, system.configs(), system::bucketOf);
+        this.garbageChecker = system.newGarbageChecker();
         this.changes = new ConfigChanges(schedule, system);
     }
 

@@ -15,8 +15,10 @@ import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.check.shard.BucketOracle;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
+import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.HandoverOracle;
 import io.multiraft.grader.check.shard.KnownConfigs;
+import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.harness.ClientNode;
@@ -89,6 +91,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final HandoverOracle handoverOracle;
     private final ShardTriggerEvents triggerEvents;
     private final LastHandoverMessages lastHandoverMessages;
+    private final LastConfigQueries lastConfigQueries;
     private ClientNode<ConfigCommand, ConfigResult> admin;
     private ScriptedPeer statusClient;
     private final Map<Address, StatusReply> statuses = new HashMap<>();
@@ -119,6 +122,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(triggerEvents);
         lastHandoverMessages = new LastHandoverMessages(simulation);
         simulation.addObserver(lastHandoverMessages);
+        lastConfigQueries = new LastConfigQueries(simulation, configServers.servers());
+        simulation.addObserver(lastConfigQueries);
         simulation.faults().defineSelector("groups", gidByServer::keySet);
         simulation.faults().defineSelector("leader", this::leaders);
     }
@@ -138,6 +143,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         name + "-leader", () -> group.leader().map(List::of).orElse(List.of()));
         simulation.faults().defineSelector(name + "-followers", group::followers);
         return group;
+    }
+
+    /** Creates a checker for the data that the servers of this system should have deleted. */
+    public GarbageChecker newGarbageChecker() {
+        return new GarbageChecker(simulation, configs, lastHandoverMessages, this::bucketOf);
     }
 
     private Collection<Address> leaders() {
@@ -455,6 +465,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                 .append('.');
         groups.forEach((gid, group) -> {
             description.append(" Group ").append(gid).append(": ");
+            if (group.servers().stream()
+                    .noneMatch(server -> simulation.node(server).isUp())) {
+                description.append("the test has stopped all of its servers.");
+                return;
+            }
             boolean isLeaderDeposed =
                     group.monitor().highestTerm() > group.monitor().leaderTerm();
             description.append(group.leader()
@@ -463,8 +478,16 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                     .orElse("no known leader"));
             description.append(", ").append(status(gid).map(this::describe).orElse("no server replies to Status"));
             description.append('.');
+            if (status(gid).filter(this::waitsOnlyForConfig).isPresent()) {
+                description.append(lastConfigQueries.explainDelay(group.servers()));
+            }
         });
         return description.toString();
+    }
+
+    private boolean waitsOnlyForConfig(StatusReply status) {
+        return status.getConfigVersion() < configs.latestVersion()
+                && status.getBucketsList().stream().noneMatch(bucket -> bucket.getStatus() == BucketStatus.PULLING);
     }
 
     /**
@@ -483,8 +506,17 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     private String describeAwaited(List<BucketState> buckets) {
         BucketState first = buckets.get(0);
+        List<Integer> notRequested = buckets.stream()
+                .filter(bucket -> !lastHandoverMessages.hasBegun(bucket))
+                .map(BucketState::getBucket)
+                .toList();
+        String others = notRequested.isEmpty() || !lastHandoverMessages.hasBegun(first)
+                ? ""
+                : "; nobody has asked group " + first.getFromGid() + " for " + notRequested;
         return "; waits for bucket " + first.getBucket() + " (version " + first.getFromVersion() + ") from group "
                 + first.getFromGid() + ": " + lastHandoverMessages.explainDelay(first)
-                + (buckets.size() == 1 ? "" : " (it waits for " + buckets.size() + " buckets from this group)");
+                + (buckets.size() == 1
+                        ? ""
+                        : " (it waits for " + buckets.size() + " buckets from this group" + others + ")");
     }
 }

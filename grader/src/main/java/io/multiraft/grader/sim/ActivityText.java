@@ -34,13 +34,17 @@ final class ActivityText {
         if (last == null) {
             return "has not sent any requests since it started";
         }
-        String sent = "sent " + (last.isReply() ? "a reply to " : "") + last.methodName() + " to " + last.to() + " at "
-                + seconds(last.sentMicros());
         Message reply = node.laterReply();
-        return reply == null
-                ? "last " + sent
-                : sent + " and after that only replies, the last one to " + reply.to() + " at "
-                        + seconds(reply.sentMicros());
+        if (reply == null || last.isReply()) {
+            return "last " + describeSent(reply == null ? last : reply);
+        }
+        return describeSent(last) + " and after that only replies, the last one to " + reply.to() + " at "
+                + seconds(reply.sentMicros());
+    }
+
+    private static String describeSent(Message message) {
+        return "sent " + (message.isReply() ? "a reply to " : "") + message.methodName() + " to " + message.to()
+                + " at " + seconds(message.sentMicros());
     }
 
     private static String describeNextTimer(SimNode node) {

@@ -11,6 +11,7 @@ import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.GarbageChecker;
+import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -124,6 +125,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     private final Simulation simulation;
     private final int buckets;
     private final List<Config> history = new ArrayList<>();
+    private final LastConfigQueries lastConfigQueries;
     private final Map<Integer, List<String>> keys = new TreeMap<>();
     private final GroupUnderTest group;
     private final ShardJudge judge;
@@ -154,6 +156,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         this.buckets = 2 + random.nextInt(4);
         this.chunkBytes = CHUNK_BYTES[random.nextInt(CHUNK_BYTES.length)];
         this.history.add(Config.initial(buckets));
+        this.lastConfigQueries = new LastConfigQueries(simulation, List.of(ScriptedConfigServer.ADDRESS));
         for (int number = 0;
                 keys.size() < buckets || keys.values().stream().anyMatch(each -> each.size() < KEYS_PER_BUCKET);
                 number++) {
@@ -212,6 +215,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         simulation.addObserver(new ChunkSizeOracle(chunkBytes));
         simulation.addObserver(new RequestCollector());
         new ScriptedConfigServer(simulation, history);
+        simulation.addObserver(lastConfigQueries);
         clientEndpoint = simulation.addScriptedPeer(new Address("client"));
         clientEndpoint.onReply(this::recordReply);
         for (long gid = 2; gid <= 3; gid++) {
@@ -895,6 +899,9 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                 + SETTLE_TIMEOUT / SECOND
                 + " s, but not all groups are ready. The latest configuration is version " + (history.size() - 1)
                 + ", group 1 is at version " + state.version() + ".");
+        if (state.version() < history.size() - 1 && state.awaitedHandovers().isEmpty()) {
+            facts.append(lastConfigQueries.explainDelay(group.addresses()));
+        }
         state.awaitedHandovers()
                 .forEach((bucket, handover) -> facts.append(" Group 1 does not yet serve bucket ")
                         .append(bucket)
@@ -913,7 +920,8 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
                         .append(group.log().lastIndex())
                         .append('.'));
         if (profile.hasMigration() && !hasAppliedLog()) {
-            facts.append(" A leader commits entries of earlier terms only with an entry of its own term.");
+            facts.append(" A leader commits entries of earlier terms only with an entry of its own term."
+                    + " This test uses a Raft that appends no entry after an election.");
         }
         neighbours.forEach(neighbour -> neighbour
                 .state()

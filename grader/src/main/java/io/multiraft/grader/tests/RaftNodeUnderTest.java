@@ -37,6 +37,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -58,8 +59,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private long electionTerm; // the next vote request that a test awaits has at least this term
     private long openSnapshots;
 
-    /** By term: the time at which the node sent its first RequestVote, in microseconds. */
-    private final NavigableMap<Long, Long> electionStarts = new TreeMap<>();
+    /** The time of the node's last boot or message, each of which may have reset its election timer. */
+    private long lastInputMicros;
+
+    private long lastCandidateTerm;
+
+    /** By term: the start of each election that began sooner than the minimum timeout after such an input. */
+    private final NavigableMap<Long, Long> earlyElectionStarts = new TreeMap<>();
 
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
     RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
@@ -73,6 +79,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             @Override
             public void onBoot(SimNode node) {
                 openSnapshots = 0;
+                lastInputMicros = simulation.nowMicros();
+            }
+
+            @Override
+            public void onDeliver(Message message) {
+                lastInputMicros = simulation.nowMicros();
             }
 
             @Override
@@ -80,8 +92,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 if (!message.isReply()
                         && message.from().equals(members.get(0))
                         && message.methodName().equals("RequestVote")) {
-                    electionStarts.putIfAbsent(
-                            message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
+                    recordElection(message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
                 }
             }
 
@@ -448,18 +459,25 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         }
     }
 
+    private void recordElection(long term, long micros) {
+        long minTimeoutMicros = RaftOptions.DEFAULT.electionTimeoutMin().toNanos() / 1_000;
+        if (term > lastCandidateTerm && micros - lastInputMicros < minTimeoutMicros) {
+            earlyElectionStarts.put(term, micros);
+        }
+        lastCandidateTerm = term;
+    }
+
     /** A server that starts an election too early rejects requests that the test expects it to accept. */
     private String describeUnexpectedElection() {
-        NavigableMap<Long, Long> unexpected = electionStarts.tailMap(electionTerm, false);
-        if (unexpected.isEmpty()) {
+        Map.Entry<Long, Long> unexpected = earlyElectionStarts.higherEntry(electionTerm);
+        if (unexpected == null) {
             return "";
         }
         return String.format(
                 Locale.ROOT,
-                "Before that, at %.3f s, n1 started an election for term %d%s. If this was too early,"
+                "At %.3f s, n1 started an election for term %d. If this was too early,"
                         + " check the election timer first. ",
-                unexpected.firstEntry().getValue() / 1e6,
-                unexpected.firstKey(),
-                unexpected.size() == 1 ? "" : ", and later for more terms up to " + unexpected.lastKey());
+                unexpected.getValue() / 1e6,
+                unexpected.getKey());
     }
 }

@@ -81,7 +81,7 @@ public final class ShardCluster extends SystemUnderTest {
             ShardOptions options) {
         super(simulation);
         system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        garbageChecker = new GarbageChecker(simulation, system.configs(), system::bucketOf);
+        garbageChecker = system.newGarbageChecker();
         configServers = ServerGroup.oneOfSeveral(simulation, system.configServers());
         system.groups().forEach((gid, group) -> groups.put(gid, ServerGroup.oneOfSeveral(simulation, group)));
         simulation.addObserver(new Observer() {

@@ -75,14 +75,16 @@ public final class StoreClient {
     /** Executes a command and returns its result; the run fails if the client gives up. */
     public KvResult execute(KvCommand command) {
         PendingResult<KvResult> pending = submit(command);
+        long startMicros = cluster.simulation.nowMicros();
         cluster.await(TIMEOUT, pending::isDone);
+        long waitedMillis = (cluster.simulation.nowMicros() - startMicros) / 1_000;
         cluster.expect(
                 isExecuted(pending),
                 Property.LIVENESS,
-                () -> "A client must get a result within 10 s, because there are no faults that affect it, but "
-                        + address + " got none for " + command.getOperation() + " of the "
-                        + keyDescription.apply(command.getKey())
-                        + (pending.isDone() ? ". It reported " + pending : ""));
+                () -> "A client must get a result, because there are no faults that affect it, but " + address
+                        + " got none for " + command.getOperation() + " of the "
+                        + keyDescription.apply(command.getKey()) + " in " + waitedMillis + " ms"
+                        + (pending.isDone() ? ". The command ended as " + pending : ""));
         return pending.result().orElseThrow();
     }
 

@@ -12,6 +12,7 @@ import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -29,9 +30,9 @@ final class LogMatchingOracle extends RaftOracle {
     private record Position(long index, long term) {}
 
     /**
-     * An entry that {@code sender} has sent; {@code prevTerm} is the term of the entry before it, or {@link #UNKNOWN}.
+     * An entry that was sent in {@code request}; {@code prevTerm} is the term of the entry before it, or {@link #UNKNOWN}.
      */
-    private record KnownEntry(long prevTerm, ByteString command, Address sender) {}
+    private record KnownEntry(long prevTerm, ByteString command, Message request) {}
 
     private final Map<Position, KnownEntry> entries = new HashMap<>();
 
@@ -67,7 +68,7 @@ final class LogMatchingOracle extends RaftOracle {
             sentIndices.add(index);
             checkTermOrder(message, request, index, prevTerm, entry.getTerm());
             recordLeaderEntry(message.from(), leaderLog, request.getTerm(), index, entry.getTerm());
-            checkSameEntry(message.from(), index, prevTerm, entry);
+            checkSameEntry(message, index, prevTerm, entry);
             prevTerm = entry.getTerm();
         }
     }
@@ -89,7 +90,7 @@ final class LogMatchingOracle extends RaftOracle {
                         + ". Such an entry cannot exist.");
         recordLeaderEntry(message.to(), logOf(request.getTerm()), request.getTerm(), index, prevTerm);
         if (request.getEntriesCount() > 0) {
-            checkSameEntry(message.to(), index + 1, prevTerm, request.getEntries(0));
+            checkSameEntry(message.request(), index + 1, prevTerm, request.getEntries(0));
         }
     }
 
@@ -134,11 +135,11 @@ final class LogMatchingOracle extends RaftOracle {
                         + " They must match its log, to which a leader only appends.");
     }
 
-    private void checkSameEntry(Address leader, long index, long prevTerm, LogEntry entry) {
+    private void checkSameEntry(Message request, long index, long prevTerm, LogEntry entry) {
         Position position = new Position(index, entry.getTerm());
         KnownEntry known = entries.get(position);
         if (known == null || known.prevTerm() == UNKNOWN) {
-            entries.put(position, new KnownEntry(prevTerm, entry.getCommand(), leader));
+            entries.put(position, new KnownEntry(prevTerm, entry.getCommand(), request));
         }
         if (known == null) {
             return;
@@ -146,12 +147,24 @@ final class LogMatchingOracle extends RaftOracle {
         Violation.unless(
                 known.command().equals(entry.getCommand()),
                 Property.LOG_MATCHING,
-                () -> leader + " sends " + entry(index, entry.getTerm()) + " with a different command than "
-                        + known.sender() + " did.");
+                () -> request.from() + " sends " + entry(index, entry.getTerm()) + " with "
+                        + ApplyOracle.describe(entry.getCommand()) + ", but "
+                        + known.request().from()
+                        + " sent this entry with a different command, " + ApplyOracle.describe(known.command())
+                        + describeEarlier(known.request(), request));
         Violation.unless(
                 prevTerm == UNKNOWN || known.prevTerm() == UNKNOWN || known.prevTerm() == prevTerm,
                 Property.LOG_MATCHING,
-                () -> leader + " sends " + entry(index, entry.getTerm()) + " after an entry of term " + prevTerm
-                        + ", but " + known.sender() + " sent it after an entry of term " + known.prevTerm() + ".");
+                () -> request.from() + " sends " + entry(index, entry.getTerm()) + " after an entry of term " + prevTerm
+                        + ", but " + known.request().from() + " sent it after an entry of term " + known.prevTerm()
+                        + describeEarlier(known.request(), request));
+    }
+
+    /** Ends a sentence with the time of {@code earlier}, and says if the same sender has restarted since. */
+    private static String describeEarlier(Message earlier, Message current) {
+        boolean hasRestarted =
+                earlier.from().equals(current.from()) && earlier.senderIncarnation() != current.senderIncarnation();
+        return String.format(Locale.ROOT, ", at %.3f s.", earlier.sentMicros() / 1e6)
+                + (hasRestarted ? " " + current.from() + " has restarted between these two requests." : "");
     }
 }

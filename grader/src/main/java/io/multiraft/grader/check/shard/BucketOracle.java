@@ -248,8 +248,11 @@ public final class BucketOracle implements Observer {
             throw new Violation(
                     Property.DETERMINISM,
                     Property.SINGLE_OWNER,
-                    "The servers of group " + gid + " applied entry " + entry.index + " of their log differently: "
-                            + describe(first) + ", " + describe(result) + ".");
+                    first.server().equals(node)
+                            ? node + " applied entry " + entry.index + " of its log differently after a restart. Before"
+                                    + " the restart, " + describe(first) + ". Now " + describe(result) + "."
+                            : "The servers of group " + gid + " applied entry " + entry.index
+                                    + " of their log differently: " + describe(first) + ", " + describe(result) + ".");
         }
     }
 

@@ -37,13 +37,19 @@ public final class GarbageChecker {
 
     private final Simulation simulation;
     private final KnownConfigs configs;
+    private final LastHandoverMessages lastMessages;
     private final ToIntFunction<ByteString> bucketOf;
     private final Map<String, ByteString> keysByToken = new HashMap<>();
 
     /** Creates a checker that does not know any values yet. */
-    public GarbageChecker(Simulation simulation, KnownConfigs configs, ToIntFunction<ByteString> bucketOf) {
+    public GarbageChecker(
+            Simulation simulation,
+            KnownConfigs configs,
+            LastHandoverMessages lastMessages,
+            ToIntFunction<ByteString> bucketOf) {
         this.simulation = simulation;
         this.configs = configs;
+        this.lastMessages = lastMessages;
         this.bucketOf = bucketOf;
     }
 
@@ -115,6 +121,7 @@ public final class GarbageChecker {
     private String describe(long gid, SimNode server, String what, ByteString key) {
         int bucket = bucketOf.applyAsInt(key);
         return server + " of group " + gid + " still stores " + what + " key \"" + key.toStringUtf8() + "\" in bucket "
-                + bucket + ". " + configs.describeOwners(bucket, configs.latestVersion());
+                + bucket + ". " + configs.describeOwners(bucket, configs.latestVersion()) + " "
+                + lastMessages.describeLastDelete(bucket);
     }
 }

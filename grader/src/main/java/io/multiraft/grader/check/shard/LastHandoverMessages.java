@@ -5,17 +5,28 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
-/** Remembers the last request and the last reply of each handover, to explain why a group waits for a bucket. */
+/**
+ * Remembers the last request and the last reply of each handover, to explain why a group waits for a bucket or has not
+ * deleted one.
+ */
 public final class LastHandoverMessages implements Observer {
+    private static final Set<String> METHODS = Set.of("Pull", "Push", "Delete");
+
+    /** A server that has sent a request within this time is assumed to be still waiting for its result. */
+    private static final long RECENT_MICROS = 1_000_000;
 
     /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
     private record Handover(int bucket, long version) {}
@@ -33,6 +44,7 @@ public final class LastHandoverMessages implements Observer {
     }
 
     private final Map<Handover, Messages> messagesByHandover = new HashMap<>();
+    private final Map<Integer, Messages> deletesByBucket = new HashMap<>();
     private final Simulation simulation;
 
     /** Creates an observer for {@code simulation}. The caller must add it to the simulation. */
@@ -64,10 +76,14 @@ public final class LastHandoverMessages implements Observer {
     }
 
     private static boolean isHandoverMessage(Message message) {
-        return message.methodName().equals("Pull") || message.methodName().equals("Push");
+        return METHODS.contains(message.methodName());
     }
 
     private Messages messagesOf(Message request) {
+        if (request.methodName().equals("Delete")) {
+            int bucket = request.parse(DeleteRequest.parser()).getBucket();
+            return deletesByBucket.computeIfAbsent(bucket, key -> new Messages());
+        }
         Handover transfer;
         if (request.methodName().equals("Pull")) {
             PullRequest pull = request.parse(PullRequest.parser());
@@ -79,17 +95,48 @@ public final class LastHandoverMessages implements Observer {
         return messagesByHandover.computeIfAbsent(transfer, key -> new Messages());
     }
 
+    /** Whether a server has asked for the data of {@code bucket} that a group waits for, or has sent it. */
+    public boolean hasBegun(BucketState bucket) {
+        return messagesByHandover.containsKey(handoverOf(bucket));
+    }
+
+    private static Handover handoverOf(BucketState bucket) {
+        return new Handover(bucket.getBucket(), bucket.getFromVersion());
+    }
+
     /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
     public String explainDelay(BucketState bucket) {
-        Messages messages = messagesByHandover.get(new Handover(bucket.getBucket(), bucket.getFromVersion()));
-        if (messages == null || messages.lastRequest == null) {
-            return "nobody has asked group " + bucket.getFromGid()
-                    + " for the data of this handover, and that group has not sent the data on its own";
+        if (hasBegun(bucket)) {
+            return describe(messagesByHandover.get(handoverOf(bucket)));
         }
+        return messagesByHandover.entrySet().stream()
+                .filter(other -> other.getKey().bucket() == bucket.getBucket())
+                .filter(other -> other.getValue().lastRequest.sentMicros() > simulation.nowMicros() - RECENT_MICROS)
+                .max(Comparator.comparingLong(
+                        other -> other.getValue().lastRequest.id()))
+                .map(other -> "the requests for this bucket name version "
+                        + other.getKey().version() + " instead: " + describe(other.getValue()))
+                .orElse("nobody has asked group " + bucket.getFromGid()
+                        + " for the data of this handover, and that group has not sent the data on its own");
+    }
+
+    /** Describes the last Delete request for {@code bucket} and its reply, in a sentence. */
+    public String describeLastDelete(int bucket) {
+        Messages messages = deletesByBucket.get(bucket);
+        return messages == null ? "Nobody has sent a Delete request for this bucket." : describe(messages) + ".";
+    }
+
+    private String describe(Messages messages) {
         Message request = messages.lastRequest;
-        String lastRequestText =
-                request.from() + (request.methodName().equals("Pull") ? " last asked " : " last sent a chunk to ")
-                        + request.to() + " at " + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
+        String action = switch (request.methodName()) {
+            case "Pull" -> " last asked ";
+            case "Push" -> " last sent a chunk to ";
+            default ->
+                " sent the last Delete request for this bucket (version "
+                        + request.parse(DeleteRequest.parser()).getVersion() + ") to ";
+        };
+        String lastRequestText = request.from() + action + request.to() + " at "
+                + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
         if (messages.reply != null) {
             return lastRequestText
                     + (messages.isReplyIgnored
@@ -105,8 +152,10 @@ public final class LastHandoverMessages implements Observer {
     }
 
     private static TransferError errorOf(Message reply) {
-        return reply.methodName().equals("Pull")
-                ? reply.parse(PullReply.parser()).getError()
-                : reply.parse(PushReply.parser()).getError();
+        return switch (reply.methodName()) {
+            case "Pull" -> reply.parse(PullReply.parser()).getError();
+            case "Push" -> reply.parse(PushReply.parser()).getError();
+            default -> reply.parse(DeleteReply.parser()).getError();
+        };
     }
 }

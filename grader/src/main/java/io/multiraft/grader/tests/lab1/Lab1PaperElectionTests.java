@@ -380,7 +380,7 @@ final class Lab1PaperElectionTests {
     private static void expectVoteDenied(
             RaftNodeUnderTest n1, int candidate, long term, long currentTerm, String rule) {
         RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
-        Property property = rule.equals(OLDER_TERM_VOTE_REQUEST) ? Property.PROTOCOL : Property.VOTE_ONCE;
+        Property property = term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE;
         n1.expect(
                 !reply.getVoteGranted(),
                 property,

@@ -225,7 +225,7 @@ final class Lab1PaperPersistenceTests {
                         + reply.getTerm());
         n1.expect(
                 !reply.getVoteGranted(),
-                Property.VOTE_ONCE,
+                term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE,
                 VOTE,
                 "n1 had " + (term < currentTerm ? "seen term " : "voted for another candidate in term ")
                         + currentTerm + ", restarted, and granted its vote to n"

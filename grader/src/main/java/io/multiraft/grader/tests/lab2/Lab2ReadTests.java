@@ -76,6 +76,19 @@ final class Lab2ReadTests {
         }
     }
 
+    /** Starts a read on the leader n1, and gives n1 time to send its requests. No peer replies in this time. */
+    private static PendingResult<ReadIndex> startRead(RaftNodeUnderTest n1) {
+        PendingResult<ReadIndex> read = n1.readIndex();
+        n1.run(Duration.ofMillis(2));
+        n1.expect(
+                !isReady(read),
+                Property.LINEARIZABILITY,
+                LEADERSHIP_RULE,
+                "n1 returned a read index at once. No peer had replied to a request that n1 sent after the read had"
+                        + " arrived");
+        return read;
+    }
+
     private static boolean isReady(PendingResult<ReadIndex> read) {
         return read.result().filter(ReadIndex.Ready.class::isInstance).isPresent();
     }
@@ -94,8 +107,7 @@ final class Lab2ReadTests {
     void aLeaderConfirmsItsLeadershipForEachRead(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long committed = becomeEstablishedLeader(n1);
-        PendingResult<ReadIndex> read = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        PendingResult<ReadIndex> read = startRead(n1);
         Incoming<AppendEntriesRequest> toN2 = awaitLeadershipCheck(n1, 2);
         for (int copy = 0; copy < 3; copy++) {
             n1.receiveSuccess(toN2);
@@ -132,15 +144,13 @@ final class Lab2ReadTests {
         for (int peer = 2; peer <= 5; peer++) {
             heartbeats.add(n1.awaitAppendEntries(peer, "a heartbeat", request -> true));
         }
-        PendingResult<ReadIndex> firstRead = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        PendingResult<ReadIndex> firstRead = startRead(n1);
         List<Incoming<AppendEntriesRequest>> requestsForFirstRead = new ArrayList<>();
         for (int peer = 2; peer <= 5; peer++) {
             requestsForFirstRead.add(awaitLeadershipCheck(n1, peer));
         }
         // the second read arrives while n1 is confirming its leadership for the first one
-        PendingResult<ReadIndex> secondRead = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        PendingResult<ReadIndex> secondRead = startRead(n1);
         n1.receiveSuccess(requestsForFirstRead.get(0));
         n1.receiveSuccess(requestsForFirstRead.get(1));
         n1.run(Duration.ofMillis(5));
@@ -156,8 +166,7 @@ final class Lab2ReadTests {
                 "n1 returned a read index for a second read, but it had received replies only to requests that it had"
                         + " sent before this read arrived");
         // replies to earlier requests arrive after the third read; two of these replies are duplicates
-        PendingResult<ReadIndex> thirdRead = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        PendingResult<ReadIndex> thirdRead = startRead(n1);
         heartbeats.forEach(n1::receiveSuccess);
         requestsForFirstRead.forEach(n1::receiveSuccess);
         n1.run(Duration.ofMillis(20));
@@ -187,8 +196,7 @@ final class Lab2ReadTests {
         long oldTerm = n1.leaderTerm();
         List<Incoming<AppendEntriesRequest>> olderRequests = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
-            n1.readIndex();
-            n1.run(Duration.ofMillis(2));
+            startRead(n1);
             for (int peer = 2; peer <= 5; peer++) {
                 olderRequests.add(awaitLeadershipCheck(n1, peer));
             }
@@ -201,8 +209,7 @@ final class Lab2ReadTests {
         n1.appendEntries(5, oldTerm + 1, index, oldTerm, index);
         becomeEstablishedLeader(n1);
         long term = n1.leaderTerm();
-        PendingResult<ReadIndex> read = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        PendingResult<ReadIndex> read = startRead(n1);
         AppendEntriesReply rejection =
                 AppendEntriesReply.newBuilder().setTerm(term).build();
         olderRequests.forEach(request -> n1.receiveReply(request, rejection));

@@ -122,8 +122,7 @@ final class Lab4GarbageTests {
         cluster.group(2).restartAll();
         cluster.runMillis(3_000);
         cluster.expectHandedOverDataDeleted(
-                "a new leader of the new owner must find the pending deletions in the replicated state, and send"
-                        + " the lost Delete requests again");
+                "all groups are running again, and only the Delete requests of the first 4 s were lost");
         cluster.appendToAllBuckets(client);
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
     }
