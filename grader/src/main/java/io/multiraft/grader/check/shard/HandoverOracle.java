@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
@@ -11,10 +13,12 @@ import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.TransferError;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,6 +31,11 @@ import java.util.function.Function;
  * such faults by sending the same information in other messages.
  */
 public final class HandoverOracle implements Observer {
+    /**
+     * Far more than a leader needs that waits between its requests. Without this limit, a group that repeats a request
+     * as soon as it is confirmed would slow down every run for minutes.
+     */
+    private static final int MAX_CONFIRMATIONS = 1_000;
 
     private final KnownConfigs configs;
     private final Function<Address, Optional<Long>> groupOf;
@@ -36,6 +45,9 @@ public final class HandoverOracle implements Observer {
 
     /** The completed transfers for which a Delete request has then gone back to the previous owner. */
     private final Set<Transfer> deletionRequested = new HashSet<>();
+
+    /** For each handover: the number of OK replies to its Delete requests. */
+    private final Multiset<Handover> confirmations = HashMultiset.create();
 
     /**
      * Creates an oracle.
@@ -58,7 +70,21 @@ public final class HandoverOracle implements Observer {
             transferOf(new Handover(request.getBucket(), request.getVersion()), message.to(), message.from())
                     .filter(completed::contains)
                     .ifPresent(deletionRequested::add);
+        } else if (message.methodName().equals("Delete")
+                && message.parse(DeleteReply.parser()).getError() == TransferError.OK) {
+            countConfirmation(message.to(), message.request().parse(DeleteRequest.parser()));
         }
+    }
+
+    private void countConfirmation(Address server, DeleteRequest request) {
+        Handover handover = new Handover(request.getBucket(), request.getVersion());
+        confirmations.add(handover);
+        Violation.unless(
+                confirmations.count(handover) <= MAX_CONFIRMATIONS,
+                Property.RPC_BUDGET,
+                () -> server + " repeats the Delete request for bucket " + handover.bucket() + " and version "
+                        + handover.version() + ", to which its group has received OK more than " + MAX_CONFIRMATIONS
+                        + " times.");
     }
 
     private void recordChunk(Message message, Chunk chunk) {

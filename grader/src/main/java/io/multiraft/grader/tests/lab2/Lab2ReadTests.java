@@ -76,7 +76,7 @@ final class Lab2ReadTests {
         }
     }
 
-    /** Starts a read on the leader n1, and gives n1 time to send its requests. No peer replies in this time. */
+    /** Starts a read on the leader n1, and gives n1 time to send its requests. No peer replies to them yet. */
     private static PendingResult<ReadIndex> startRead(RaftNodeUnderTest n1) {
         PendingResult<ReadIndex> read = n1.readIndex();
         n1.run(Duration.ofMillis(2));
@@ -84,7 +84,7 @@ final class Lab2ReadTests {
                 !isReady(read),
                 Property.LINEARIZABILITY,
                 LEADERSHIP_RULE,
-                "n1 returned a read index at once. No peer had replied to a request that n1 sent after the read had"
+                "n1 returned a read index before any peer had replied to a request that n1 sent after the read had"
                         + " arrived");
         return read;
     }
