@@ -90,9 +90,12 @@ final class PendingReads {
     }
 
     private void completeRoundIfConfirmed() {
+        if (currentRound.isEmpty()) {
+            return;
+        }
         LongStream others = confirmedRounds.values().stream().mapToLong(Long::longValue);
         long[] rounds = LongStream.concat(LongStream.of(round), others).toArray();
-        if (!currentRound.isEmpty() && Quorum.reachedByMajority(rounds) == round) {
+        if (Quorum.reachedByMajority(rounds) == round) {
             List<Consumer<ReadIndex>> completed = currentRound;
             currentRound = List.of();
             ReadIndex ready = new ReadIndex.Ready(readIndex);
