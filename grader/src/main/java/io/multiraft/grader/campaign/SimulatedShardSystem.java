@@ -434,8 +434,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         .map(bucket -> "Group " + status.getGid() + " waits for bucket " + bucket.getBucket()
                                 + ". It expects a frozen copy of version " + bucket.getFromVersion()
                                 + " from group " + bucket.getFromGid()
-                                + ", but no server of that group has such a copy."
-                                + " The copy was never made, or it was deleted or lost. "))
+                                + ", but no server of that group has such a copy in its Status."
+                                + " The copy was never made, or it was deleted, or the group has forgotten it. "))
                 .findFirst();
         return missingCopy.isPresent()
                 ? new Violation(

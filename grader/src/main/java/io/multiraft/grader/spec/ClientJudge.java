@@ -265,7 +265,7 @@ final class ClientJudge implements Observer {
             Violation.unless(
                     count <= 3 + 2 * time / backoff + 2 * newConfigs,
                     Property.RPC_BUDGET,
-                    () -> "c1 has sent " + command.name() + " " + count + " times within " + time / MILLI
+                    () -> "c1 has sent " + command.name() + " " + count + " times within " + (time + MILLI - 1) / MILLI
                             + " ms. With a backoff of " + backoff / MILLI
                             + " ms, it may send at most two requests per backoff on average");
         }

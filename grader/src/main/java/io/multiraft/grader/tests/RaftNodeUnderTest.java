@@ -93,6 +93,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                         && message.from().equals(members.get(0))
                         && message.methodName().equals("RequestVote")) {
                     recordElection(message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
+                } else if (message.isReply()
+                        && message.methodName().equals("AppendEntries")
+                        && message.parse(AppendEntriesReply.parser()).getSuccess()) {
+                    earlyElectionStarts.clear(); // n1 follows a leader again, so earlier elections explain nothing
                 }
             }
 

@@ -137,7 +137,10 @@ public class ServerGroup extends SystemUnderTest {
                 highestReachableTerm() == term,
                 Property.LIVENESS,
                 address(leader) + " must remain the leader of term " + term + ", because " + why
-                        + ", but the highest term is now " + highestReachableTerm());
+                        + ", but the highest term is now " + highestReachableTerm()
+                        + monitor.firstCandidateOf(term + 1)
+                                .map(server -> ". The first candidate of term " + (term + 1) + " was " + server)
+                                .orElse(""));
         expect(
                 leader().isPresent(),
                 Property.LIVENESS,

@@ -112,7 +112,9 @@ public final class VersionOracle implements Observer {
                     Property.DETERMINISM,
                     node + " returned " + reply.getError()
                             + (reply.getError() == ErrorCode.OK ? " without a configuration" : "") + " to a query for "
-                            + queried + ", which exists.");
+                            + queried
+                            + ", which exists. The test called the application directly, so the query is not"
+                            + " in the trace.");
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new Violation(
                     Property.PROTOCOL,

@@ -21,6 +21,7 @@ final class ObservedGroup extends RaftOracle {
     private final int size;
     private final Set<Address> crashedServers = new HashSet<>();
     private final Map<Long, Address> leaders = new HashMap<>();
+    private final Map<Long, Address> firstCandidates = new HashMap<>();
     private long leaderTerm;
     private long highestTerm;
     private boolean hasScriptedMembers;
@@ -51,6 +52,10 @@ final class ObservedGroup extends RaftOracle {
         return Optional.ofNullable(leaders.get(term));
     }
 
+    Optional<Address> firstCandidateOf(long term) {
+        return Optional.ofNullable(firstCandidates.get(term));
+    }
+
     Optional<Address> leader() {
         return leaderOf(leaderTerm).filter(address -> !crashedServers.contains(address));
     }
@@ -79,6 +84,7 @@ final class ObservedGroup extends RaftOracle {
 
     @Override
     void onSent(Message message, RequestVoteRequest request) {
+        firstCandidates.putIfAbsent(request.getTerm(), message.from());
         highestTerm = Math.max(highestTerm, request.getTerm());
     }
 

@@ -93,6 +93,11 @@ public final class RaftMonitor implements Observer {
                 .orElse("The latest leader, that of term " + leaderTerm() + ", has crashed.");
     }
 
+    /** The server that first asked for votes in {@code term}; empty if none has. */
+    public Optional<Address> firstCandidateOf(long term) {
+        return group.firstCandidateOf(term);
+    }
+
     /** The highest term that had a leader. */
     public long leaderTerm() {
         return group.leaderTerm();

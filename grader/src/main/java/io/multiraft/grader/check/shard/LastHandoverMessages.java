@@ -144,6 +144,9 @@ public final class LastHandoverMessages implements Observer {
                             : ", and the reply was " + errorOf(messages.reply));
         }
         Message previous = messages.previousReply;
+        if (simulation.node(request.from()).incarnation() != request.senderIncarnation()) {
+            return lastRequestText + ", and restarted before a reply arrived";
+        }
         long waitedMillis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
         return lastRequestText + ", and no reply has arrived in the " + waitedMillis + " ms since"
                 + (previous == null

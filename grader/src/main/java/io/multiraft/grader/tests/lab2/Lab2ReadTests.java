@@ -258,7 +258,8 @@ final class Lab2ReadTests {
                 index(read) >= 2,
                 Property.LINEARIZABILITY,
                 CURRENT_TERM_RULE,
-                "n1 returned the read index " + index(read) + ", although index 2 was committed in an earlier term");
+                "n1 returned the read index " + index(read)
+                        + ", although an earlier leader may have committed index 2");
     }
 
     @Graded(step = "2D", points = 1, title = "only the leader serves reads, also in a group of one server", runs = 2)
