@@ -50,7 +50,7 @@ public record ExecutedWrite(KvCommand command, Map<ByteString, StoredValue> befo
             if (hash == 0) {
                 return "no value";
             }
-            return FieldText.of(suffix) + (suffix.size() < size ? " (the last of " + size + " bytes)" : "");
+            return (suffix.size() < size ? "a value of " + size + " bytes that ends with " : "") + FieldText.of(suffix);
         }
     }
 }

@@ -204,11 +204,11 @@ final class ReadJudge implements Observer {
         Violation.unless(
                 confirmations >= majority,
                 Property.LINEARIZABILITY,
-                () -> messagePrefix
+                () -> messagePrefix + "it has received replies from "
                         + (read.confirmedBy.isEmpty()
                                 ? "no other server"
                                 : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
-                        + " replied to requests that n1 sent after the read had arrived. To confirm its leadership,"
+                        + " to requests that it sent after the read had arrived. To confirm its leadership,"
                         + " n1 needs such replies from " + Quantity.of(majority - 1, "other server"));
         LogModel log = raftJudge.state().log();
         long committed = raftJudge.state().commitIndex();

@@ -1104,7 +1104,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
         Violation.unless(
                 confirmed <= MAX_CONFIRMATIONS,
                 Property.RPC_BUDGET,
-                () -> message.from() + " repeats the " + describe(message) + ", to which its group has received OK "
-                        + confirmed + " times");
+                () -> message.from() + " repeats the " + describe(message) + ", to which its group has received OK"
+                        + " at least " + confirmed + " times");
     }
 }

@@ -171,8 +171,9 @@ final class Lab3HistoryTests {
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
                     "A server that " + event
-                            + " must compute the same configuration as the other servers. Its latest"
-                            + " configuration is " + ConfigJson.write(found) + ", and that of another server is "
+                            + " must compute the same configuration as the other servers. The test called two"
+                            + " applications directly, so they are not in the trace. The latest configuration of this"
+                            + " server is " + ConfigJson.write(found) + ", and that of the other one is "
                             + ConfigJson.write(expected)
                             + ".");
         }
