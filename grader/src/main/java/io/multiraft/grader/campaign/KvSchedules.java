@@ -105,8 +105,7 @@ public final class KvSchedules {
         if (profile.isReadHeavy() && nodes > 1) {
             workload.put(KvRun.CHECK_READS_BYPASS_LOG, 1L);
             if (random.chancePermille(125)) {
-                // each repeated write may add an entry, so reads in the log could otherwise be passed off as such
-                // writes
+                // without retries, the entries of reads cannot be passed off as those of repeated writes
                 workload.put(KvRun.GRADER_CLIENTS, ALL_CLIENTS);
                 workload.put(KvRun.RETRY_COMMANDS, 0L);
                 workload.put(KvRun.READ_PERMILLE, 900L);

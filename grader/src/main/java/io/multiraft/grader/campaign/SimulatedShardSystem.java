@@ -512,7 +512,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                 .toList();
         String others = notRequested.isEmpty() || !lastHandoverMessages.hasBegun(first)
                 ? ""
-                : "; nobody has asked group " + first.getFromGid() + " for " + notRequested;
+                : "; nobody has asked group " + first.getFromGid() + " for the current handover of buckets "
+                        + notRequested;
         return "; waits for bucket " + first.getBucket() + " (version " + first.getFromVersion() + ") from group "
                 + first.getFromGid() + ": " + lastHandoverMessages.explainDelay(first)
                 + (buckets.size() == 1

@@ -30,7 +30,8 @@ final class LogMatchingOracle extends RaftOracle {
     private record Position(long index, long term) {}
 
     /**
-     * An entry that was sent in {@code request}; {@code prevTerm} is the term of the entry before it, or {@link #UNKNOWN}.
+     * An entry that was sent in {@code request}; {@code prevTerm} is the term of the entry before it, or {@link
+     * #UNKNOWN}.
      */
     private record KnownEntry(long prevTerm, ByteString command, Message request) {}
 

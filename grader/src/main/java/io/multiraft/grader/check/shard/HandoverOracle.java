@@ -32,8 +32,8 @@ import java.util.function.Function;
  */
 public final class HandoverOracle implements Observer {
     /**
-     * Far more than a leader needs that waits between its requests. Without this limit, a group that repeats a request
-     * as soon as it is confirmed would slow down every run for minutes.
+     * A leader that waits between its requests stays far below this limit. Without it, a group that repeats a request
+     * as soon as it is confirmed would make the tests run for minutes.
      */
     private static final int MAX_CONFIRMATIONS = 1_000;
 

@@ -109,15 +109,15 @@ public final class LastHandoverMessages implements Observer {
         if (hasBegun(bucket)) {
             return describe(messagesByHandover.get(handoverOf(bucket)));
         }
+        String notRequested = "nobody has asked group " + bucket.getFromGid() + " for the data of this handover";
         return messagesByHandover.entrySet().stream()
                 .filter(other -> other.getKey().bucket() == bucket.getBucket())
                 .filter(other -> other.getValue().lastRequest.sentMicros() > simulation.nowMicros() - RECENT_MICROS)
                 .max(Comparator.comparingLong(
                         other -> other.getValue().lastRequest.id()))
-                .map(other -> "the requests for this bucket name version "
-                        + other.getKey().version() + " instead: " + describe(other.getValue()))
-                .orElse("nobody has asked group " + bucket.getFromGid()
-                        + " for the data of this handover, and that group has not sent the data on its own");
+                .map(other -> notRequested + ". The last request for this bucket names version "
+                        + other.getKey().version() + ": " + describe(other.getValue()))
+                .orElse(notRequested + ", and that group has not sent the data on its own");
     }
 
     /** Describes the last Delete request for {@code bucket} and its reply, in a sentence. */
