@@ -15,7 +15,6 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.ReadIndex;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.Storage;
@@ -136,39 +135,9 @@ public final class RaftHarness implements Node {
         return new Address("n" + number);
     }
 
-    /** A view that is counted in {@link #OPEN_SNAPSHOTS} until it is closed. */
-    private final class CountedView implements StorageView {
-        private final StorageView view;
-        private boolean open = true;
-
-        CountedView(StorageView view) {
-            this.view = view;
-            changeCount(1);
-        }
-
-        private void changeCount(int change) {
-            openSnapshots += change;
-            report.accept(new NodeEffect.Report(OPEN_SNAPSHOTS, openSnapshots));
-        }
-
-        @Override
-        public Optional<ByteString> get(String keyspace, ByteString key) {
-            return view.get(keyspace, key);
-        }
-
-        @Override
-        public Cursor scan(String keyspace, ByteString from, ByteString to) {
-            return view.scan(keyspace, from, to);
-        }
-
-        @Override
-        public void close() {
-            if (open) {
-                open = false;
-                changeCount(-1);
-            }
-            view.close();
-        }
+    private void changeOpenSnapshots(int change) {
+        openSnapshots += change;
+        report.accept(new NodeEffect.Report(OPEN_SNAPSHOTS, openSnapshots));
     }
 
     private final class SlotStateMachine implements StateMachine {
@@ -219,7 +188,7 @@ public final class RaftHarness implements Node {
 
         @Override
         public Snapshot snapshot() {
-            return new Snapshot(appliedIndex, new CountedView(storage.view()));
+            return new Snapshot(appliedIndex, new CountedView(storage.view(), RaftHarness.this::changeOpenSnapshots));
         }
 
         @Override

@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.CountedView;
 import io.multiraft.grader.harness.WriteObservingContext;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
@@ -15,10 +16,8 @@ import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
-import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Storage;
-import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -249,7 +248,7 @@ final class InspectedServer implements Node {
 
         @Override
         public Snapshot snapshot() {
-            return new Snapshot(appliedIndex(), new CountedView(storage.view()));
+            return new Snapshot(appliedIndex(), new CountedView(storage.view(), change -> openSnapshots += change));
         }
 
         @Override
@@ -259,33 +258,6 @@ final class InspectedServer implements Node {
                     WriteBatch.builder().replace(KEYSPACE, keyspace).build());
             recover();
             report.accept(new NodeEffect.Report("installed", appliedIndex()));
-        }
-    }
-
-    private final class CountedView implements StorageView {
-        private final StorageView view;
-        private boolean open = true;
-
-        CountedView(StorageView view) {
-            this.view = view;
-            openSnapshots++;
-        }
-
-        @Override
-        public Optional<ByteString> get(String keyspace, ByteString key) {
-            return view.get(keyspace, key);
-        }
-
-        @Override
-        public Cursor scan(String keyspace, ByteString from, ByteString to) {
-            return view.scan(keyspace, from, to);
-        }
-
-        @Override
-        public void close() {
-            openSnapshots -= open ? 1 : 0;
-            open = false;
-            view.close();
         }
     }
 }
