@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.HostileSubmission;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.mutants.PatchFile;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs code in the child processes of isolated grading. */
 class IsolatedWorkersTest {
@@ -69,12 +73,36 @@ class IsolatedWorkersTest {
         assertThat(outcome.message()).doesNotContain("the server has started");
     }
 
-    /** Executes a request twice, with code that ends its process if a server has run there before. */
+    @ParameterizedTest
+    @CsvSource({KILLED_BY_SIGKILL + ",true", ENDED_BY_ITSELF + ",false"})
+    void onlyAKilledRepeatingProcessGetsASecondAttempt(String exitCode, boolean passes) throws IOException {
+        CompiledLayers reference =
+                new LayerCompiler(REPOSITORY).compile(ImplementationChoice.all("reference"), List.of(Layer.RAFT));
+        RunRequest honest = request(VISIBLE_TEST, reference);
+        RunOutcome passed = new TestRunner(new Implementations(reference)).execute(honest);
+        List<IncarnationRecord> incarnation = IsolationTest.incarnationsIn(new Implementations(reference), honest)
+                .subList(0, 1);
+        RunRequest request = request(VISIBLE_TEST, raftThatEndsItsProcess(exitCode, ""));
+
+        try (IncarnationVerifier verifier = new IncarnationVerifier(Sandbox.create(Sandbox.Mode.AUTO))) {
+            verifier.add(request, incarnation);
+            assertThat(verifier.confirm(VISIBLE_TEST, passed).hasPassed()).isTrue();
+            verifier.add(request, incarnation);
+            assertThat(verifier.confirm(VISIBLE_TEST, passed).hasPassed()).isEqualTo(passes);
+        }
+    }
+
+    /** Compiles a Raft that ends its process if a server has run there before, and otherwise executes {@code start}. */
+    private CompiledLayers raftThatEndsItsProcess(String exitCode, String start) throws IOException {
+        return raftWith(
+                "static final java.util.List<int[]> STARTS = java.util.List.of(new int[1]);",
+                "if (RaftNodeFactory.STARTS.get(0)[0]++ > 0) Runtime.getRuntime().halt(" + exitCode + ");" + start);
+    }
+
+    /** Executes a request twice, so that its process ends the second time. */
     private RunOutcome outcomeAfterProcessEnds(String exitCode) throws IOException {
-        String field = "static final java.util.List<int[]> STARTS = java.util.List.of(new int[1]);";
-        String start = "if (RaftNodeFactory.STARTS.get(0)[0]++ > 0) Runtime.getRuntime().halt(" + exitCode + ");"
-                + " throw new IllegalStateException(\"the server has started\");";
-        RunRequest request = request(VISIBLE_TEST, raftWith(field, start));
+        String start = "throw new IllegalStateException(\"the server has started\");";
+        RunRequest request = request(VISIBLE_TEST, raftThatEndsItsProcess(exitCode, start));
 
         try (Workers workers = isolatedWorkers()) {
             assertThat(workers.execute(request).message()).contains("the server has started");

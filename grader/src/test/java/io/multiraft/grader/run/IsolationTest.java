@@ -130,7 +130,7 @@ class IsolationTest {
                 .anyMatch(incarnation -> !isRepeatable(new Implementations(type -> sharing), incarnation));
     }
 
-    private static List<IncarnationRecord> incarnationsIn(Implementations submission, RunRequest request) {
+    static List<IncarnationRecord> incarnationsIn(Implementations submission, RunRequest request) {
         ReplayedSubmission replayed = replay(record(submission, request).record());
         assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
                 .isTrue();
