@@ -24,6 +24,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,9 +74,15 @@ final class BoundaryTypes {
 
     private static final Map<Method, Integer> METHOD_NUMBERS =
             numbers(METHODS.stream().map(BoundaryMethod::method).toList());
-    private static final Map<Class<?>, Integer> TYPE_NUMBERS = numbers(TYPES);
     private static final Map<String, Integer> PROCEDURE_NUMBERS =
             numbers(PROCEDURES.stream().map(MethodDescriptor::getFullMethodName).toList());
+
+    private static final ClassValue<Integer> TYPE_NUMBERS = new ClassValue<>() {
+        @Override
+        protected Integer computeValue(Class<?> type) {
+            return TYPES.indexOf(type);
+        }
+    };
 
     private static final ClassValue<Class<?>> MOST_SPECIFIC_INTERFACE = new ClassValue<>() {
         @Override
@@ -87,6 +94,12 @@ final class BoundaryTypes {
         }
     };
 
+    /**
+     * The results of {@link #numberOf(Method)} so far. A proxy class always passes the same {@link Method} objects, and
+     * comparing their identity is much faster than {@code equals}. The map is replaced, and never modified.
+     */
+    private static volatile IdentityHashMap<Method, Integer> numbersByIdentity = new IdentityHashMap<>();
+
     private BoundaryTypes() {}
 
     private static <T> Map<T, Integer> numbers(List<T> elements) {
@@ -97,10 +110,17 @@ final class BoundaryTypes {
 
     /** The position of {@code method} in {@link #METHODS}; -1 if it cannot be called from the other side. */
     static int numberOf(Method method) {
-        return METHOD_NUMBERS.getOrDefault(method, -1);
+        Integer number = numbersByIdentity.get(method);
+        if (number == null) {
+            number = METHOD_NUMBERS.getOrDefault(method, -1);
+            IdentityHashMap<Method, Integer> extended = new IdentityHashMap<>(numbersByIdentity);
+            extended.put(method, number);
+            numbersByIdentity = extended;
+        }
+        return number;
     }
 
-    /** The position of {@code type} in {@link #TYPES}. */
+    /** The position of {@code type} in {@link #TYPES}; -1 if it is not there. */
     static int numberOf(Class<?> type) {
         return TYPE_NUMBERS.get(type);
     }
@@ -114,7 +134,7 @@ final class BoundaryTypes {
      * The interface through which the other side sees {@code object}; {@link Object} if none of {@link #TYPES} fits.
      */
     static Class<?> interfaceOf(Object object, Class<?> declared) {
-        return declared.isInterface() && TYPE_NUMBERS.containsKey(declared)
+        return declared.isInterface() && numberOf(declared) >= 0
                 ? declared
                 : MOST_SPECIFIC_INTERFACE.get(object.getClass());
     }

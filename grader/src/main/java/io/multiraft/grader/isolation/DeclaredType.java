@@ -19,12 +19,16 @@ import java.util.stream.Stream;
 final class DeclaredType {
     private final String name;
     private final Class<?> raw;
+
+    /** The type arguments of an optional, a collection or a map; empty for all other types. */
     private final List<DeclaredType> arguments;
 
     DeclaredType(Type type) {
         name = type.getTypeName();
         raw = Primitives.wrap(TypeToken.of(type).getRawType());
-        arguments = type instanceof ParameterizedType parameterized
+        boolean hasElements =
+                raw == Optional.class || Collection.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw);
+        arguments = hasElements && type instanceof ParameterizedType parameterized
                 ? Stream.of(parameterized.getActualTypeArguments())
                         .map(DeclaredType::new)
                         .toList()
@@ -47,10 +51,9 @@ final class DeclaredType {
             return optional.isEmpty() || arguments.get(0).allows(optional.get());
         } else if (value instanceof Collection<?> elements) {
             return arguments.get(0).allowsAll(elements);
-        } else if (value instanceof Map<?, ?> map) {
-            return arguments.get(0).allowsAll(map.keySet()) && arguments.get(1).allowsAll(map.values());
         }
-        return true;
+        Map<?, ?> map = (Map<?, ?>) value;
+        return arguments.get(0).allowsAll(map.keySet()) && arguments.get(1).allowsAll(map.values());
     }
 
     private boolean allowsAll(Collection<?> values) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -8,7 +9,19 @@ import java.lang.reflect.Proxy;
 /** Stands for an object on the other side of the boundary, and passes calls on to it. */
 record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
-    private static final Class<?>[] NO_INTERFACES = {};
+
+    /** The constructor of the proxy class for each type. {@link Proxy} would look it up again for each object. */
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            Class<?>[] interfaces = type.isInterface() ? new Class<?>[] {type} : new Class<?>[0];
+            Object proxy =
+                    Proxy.newProxyInstance(RemoteObject.class.getClassLoader(), interfaces, new RemoteObject(null, 0));
+            Constructor<?> constructor = proxy.getClass().getConstructors()[0];
+            constructor.setAccessible(true); // saves an access check in each call
+            return constructor;
+        }
+    };
 
     /** The remote object that {@code object} is a proxy for; null if it is no such proxy. */
     static RemoteObject of(Object object) {
@@ -19,8 +32,11 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
 
     /** Returns a proxy for the remote object. It implements {@code type}, or no interface if that is {@code Object}. */
     Object as(Class<?> type) {
-        return Proxy.newProxyInstance(
-                RemoteObject.class.getClassLoader(), type.isInterface() ? new Class<?>[] {type} : NO_INTERFACES, this);
+        try {
+            return CONSTRUCTORS.get(type).newInstance(this);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override

@@ -7,9 +7,8 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,7 +18,7 @@ abstract sealed class ValueType {
     /** All such types, in the order of {@link BoundaryTypes#TYPES}. */
     static final List<ValueType> ALL;
 
-    private static final Map<Class<?>, ValueType> BY_CLASS = new HashMap<>();
+    private static final IdentityHashMap<Class<?>, ValueType> BY_CLASS = new IdentityHashMap<>();
 
     static {
         List<Class<?>> types = BoundaryTypes.TYPES.stream()

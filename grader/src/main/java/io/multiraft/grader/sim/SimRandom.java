@@ -17,7 +17,8 @@ public final class SimRandom implements RandomGenerator {
     /**
      * Seeds from this number up to twice this number are secret. SplitMix64 is invertible, so code under test could
      * compute the seed, and thus all faults, from its random numbers. To prevent this, {@link #of} hashes the initial
-     * state with SHA-256 if the seed is secret.
+     * state with SHA-256 if the seed is secret. The streams of messages and disk syncs avoid this cost by starting from
+     * a {@linkplain #mix mixed} seed; code under test sees only a few bits of their numbers, in the form of delays.
      */
     public static final long FIRST_SECRET_SEED = 1L << 48;
 

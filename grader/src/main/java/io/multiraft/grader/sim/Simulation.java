@@ -423,7 +423,7 @@ public final class Simulation {
         Long fixed = fixedSyncMicros.get(node.address());
         return fixed != null
                 ? fixed
-                : SimRandom.of(seed, 0x4449534B, node.number(), node.syncCount())
+                : SimRandom.of(SimRandom.mix(seed, 0x4449534B), node.number(), node.syncCount())
                         .nextLong(disk.syncMinMicros(), disk.syncMaxMicros() + 1);
     }
 
