@@ -46,7 +46,7 @@ abstract class Endpoint {
 
     /** Returns a proxy for the next object that the other side passes. */
     final Object receive(Class<?> type) {
-        return new RemoteObject(this, nextRemoteNumber++).as(type);
+        return RemoteObject.newProxy(type, new RemoteObject(this, nextRemoteNumber++));
     }
 
     /** The object of this side with this number. */
@@ -66,7 +66,10 @@ abstract class Endpoint {
         try {
             return BoundaryTypes.METHODS.get(method).method().invoke(own(target), arguments);
         } catch (InvocationTargetException e) {
-            throw e.getCause();
+            // Java's own message would name the class of the grader that was called
+            throw isGrader && e.getCause() instanceof ClassCastException
+                    ? new ClassCastException("an argument has the wrong type")
+                    : e.getCause();
         } catch (IllegalArgumentException e) {
             throw new InvalidRecordException("the object " + target + " does not have the method "
                     + BoundaryTypes.METHODS.get(method).method().getName() + " with these arguments");

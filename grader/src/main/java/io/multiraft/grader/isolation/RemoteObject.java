@@ -5,23 +5,29 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.IdentityHashMap;
 
 /** Stands for an object on the other side of the boundary, and passes calls on to it. */
 record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
 
-    /** The constructor of the proxy class for each type. {@link Proxy} would look it up again for each object. */
-    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
-        @Override
-        protected Constructor<?> computeValue(Class<?> type) {
-            Class<?>[] interfaces = type.isInterface() ? new Class<?>[] {type} : new Class<?>[0];
+    /**
+     * The constructor of the proxy class for each type. All these classes are created at once, because Java numbers
+     * them, and shows the numbers in exceptions. If they were created on demand, a submission could store information
+     * in their order, which would outlast servers and tests.
+     */
+    private static final IdentityHashMap<Class<?>, Constructor<?>> CONSTRUCTORS = new IdentityHashMap<>();
+
+    static {
+        for (Class<?> type : BoundaryTypes.TYPES) {
+            Class<?>[] interfaces = type.isInterface() && !type.isSealed() ? new Class<?>[] {type} : new Class<?>[0];
             Object proxy =
                     Proxy.newProxyInstance(RemoteObject.class.getClassLoader(), interfaces, new RemoteObject(null, 0));
             Constructor<?> constructor = proxy.getClass().getConstructors()[0];
             constructor.setAccessible(true); // saves an access check in each call
-            return constructor;
+            CONSTRUCTORS.put(type, constructor);
         }
-    };
+    }
 
     /** The remote object that {@code object} is a proxy for; null if it is no such proxy. */
     static RemoteObject of(Object object) {
@@ -30,10 +36,14 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
                 : null;
     }
 
-    /** Returns a proxy for the remote object. It implements {@code type}, or no interface if that is {@code Object}. */
-    Object as(Class<?> type) {
+    /**
+     * Returns a proxy that passes all calls to {@code handler}.
+     *
+     * @param type one of {@link BoundaryTypes#TYPES}; the proxy implements it if it is an interface that is not sealed
+     */
+    static Object newProxy(Class<?> type, InvocationHandler handler) {
         try {
-            return CONSTRUCTORS.get(type).newInstance(this);
+            return CONSTRUCTORS.get(type).newInstance(handler);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

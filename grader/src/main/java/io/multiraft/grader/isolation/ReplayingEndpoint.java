@@ -98,7 +98,8 @@ abstract class ReplayingEndpoint extends Endpoint {
         try {
             value = Values.read(in, this, 0);
         } catch (ClassCastException | NullPointerException | ArithmeticException | IllegalArgumentException e) {
-            throw new InvalidRecordException("a value is not valid: " + e);
+            throw new InvalidRecordException(
+                    "a value is not valid: " + e.getClass().getSimpleName());
         }
         if (!declared.allows(value)) {
             throw new InvalidRecordException("a value is not of the type " + declared);

@@ -4,7 +4,6 @@ package io.multiraft.grader.isolation;
 import io.multiraft.grader.load.Implementations;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 
 /**
  * Stands for a submission in a test. It has factories that look like those of the submission, and decides to which
@@ -24,10 +23,7 @@ abstract class SubmissionProxy {
     public final Implementations implementations() {
         return new Implementations(type -> {
             load(type);
-            return Proxy.newProxyInstance(
-                    SubmissionProxy.class.getClassLoader(),
-                    new Class<?>[] {type},
-                    new RemoteFactory(BoundaryTypes.FACTORIES.indexOf(type)));
+            return RemoteObject.newProxy(type, new RemoteFactory(BoundaryTypes.FACTORIES.indexOf(type)));
         });
     }
 

@@ -155,7 +155,7 @@ final class Values {
             case EMPTY -> Optional.empty();
             case PRESENT -> Optional.ofNullable(read(in, side, depth + 1));
             case LIST -> Collections.unmodifiableList(readElements(in, side, depth));
-            case SET -> Collections.unmodifiableSet(new LinkedHashSet<>(readElements(in, side, depth)));
+            case SET -> readSet(in, side, depth);
             case MAP -> readMap(in, side, depth);
             case DURATION -> Duration.ofSeconds(in.readSigned(), in.readSigned());
             case PROCEDURE -> BoundaryTypes.PROCEDURES.get(in.readNumber(BoundaryTypes.PROCEDURES.size() - 1));
@@ -172,6 +172,15 @@ final class Values {
             elements.add(read(in, side, depth + 1));
         }
         return elements;
+    }
+
+    /** Accepts only comparable elements. With others, equal hash codes would make a hash set take quadratic time. */
+    private static Object readSet(MessageReader in, Endpoint side, int depth) {
+        List<Object> elements = readElements(in, side, depth);
+        if (new TreeSet<>(elements).size() < elements.size()) {
+            throw new InvalidRecordException("a set contains an element twice");
+        }
+        return Collections.unmodifiableSet(new LinkedHashSet<>(elements));
     }
 
     private static Object readMap(MessageReader in, Endpoint side, int depth) {

@@ -20,7 +20,7 @@ enum Restriction {
             "java.lang.Math.random|java.lang.StrictMath.random|java.util.UUID.randomUUID|java.util.Collections.shuffle"
                     + "|java.util.(Splittable)?Random.new|java.util.random.RandomGenerator.(\\w+[.])?(of|getDefault)"
                     + "|java.math.BigInteger.probablePrime|java.util.random.RandomGeneratorFactory[.].*"
-                    + "|java.util.concurrent.ThreadLocalRandom[.].*|java.security.SecureRandom[.].*"),
+                    + "|java.util.concurrent.ThreadLocalRandom[.].*|java.security.SecureRandom[.](?!getProvider).*"),
     IDENTITY(
             Effect.NOT_REPEATABLE,
             "identity hash codes differ from run to run; define equals and hashCode instead",

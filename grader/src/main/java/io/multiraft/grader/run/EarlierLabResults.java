@@ -146,22 +146,22 @@ final class EarlierLabResults {
 
     /**
      * Returns why a step does not pass, for example "is not finished". The first test that does not pass determines the
-     * reason. Empty if all tests pass.
+     * reason. Empty if all tests pass. The reason of a hidden test is left out, because a submission can choose it.
      */
     private static Optional<String> whyStepDoesNotPass(List<GradeReport.Test> tests, Set<String> hiddenTests) {
         return tests.stream()
                 .filter(test -> test.status() != GradeReport.Status.PASSED)
                 .findFirst()
-                .map(test -> describeFailure(test, hiddenTests.contains(test.name()) ? "a hidden test" : test.name()));
+                .map(test -> hiddenTests.contains(test.name()) ? "does not pass a hidden test" : describeFailure(test));
     }
 
-    private static String describeFailure(GradeReport.Test test, String name) {
+    private static String describeFailure(GradeReport.Test test) {
         // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
         if (test.status() == GradeReport.Status.NOT_STARTED) {
             return "is not finished";
         }
         return test.failure().property() == null
-                ? "is inconclusive (" + name + ")"
-                : "fails (" + name + ": " + test.failure().property() + ")";
+                ? "is inconclusive (" + test.name() + ")"
+                : "fails (" + test.name() + ": " + test.failure().property() + ")";
     }
 }

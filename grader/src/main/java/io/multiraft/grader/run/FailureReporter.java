@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,6 +25,10 @@ import java.util.stream.Stream;
 final class FailureReporter {
     private static final int SCHEDULE_FORMAT_VERSION = 1;
 
+    /** After traces of this total size, no more are written, so that code under test cannot fill the disk. */
+    private static final long MAX_TRACE_BYTES = 200L << 20;
+
+    private final AtomicLong traceBytes = new AtomicLong();
     private final Path home;
     private final ImplementationChoice requested;
     private final FaultyLayerFinder faultyLayerFinder;
@@ -86,7 +91,8 @@ final class FailureReporter {
         RunInput input = shrunk.run().input();
         Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
-        boolean traced = writeTrace(planned, input, trace);
+        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, input, trace);
+        traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Property property = shrunk.property();
         GradeReport.Failure failure = new GradeReport.Failure(

@@ -162,6 +162,8 @@ final class IsolatedWorkers implements Workers {
                     claimed = Objects.requireNonNull(Json.parse(readText(), RunOutcome.class));
                 } else if (length == SubmissionWorker.FAILURE) {
                     failure = readText();
+                } else if (isMemoryAlmostFull()) {
+                    failure = "the node's code used up all memory";
                 } else {
                     return readBytes(length, MAX_BLOCK_BYTES);
                 }
@@ -172,6 +174,23 @@ final class IsolatedWorkers implements Workers {
                 failure = "the process with the node's code has sent invalid data";
             }
             return NOTHING;
+        }
+
+        /**
+         * Servers can need more memory here than in their own process, for example if they store one large object under
+         * many keys. Waiting for an {@link OutOfMemoryError} is not enough, because it can hit any thread.
+         */
+        private static boolean isMemoryAlmostFull() {
+            if (usedShareOfMemory() < 0.9) {
+                return false;
+            }
+            System.gc();
+            return usedShareOfMemory() > 0.85;
+        }
+
+        private static double usedShareOfMemory() {
+            Runtime runtime = Runtime.getRuntime();
+            return (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
         }
 
         private byte[] readBytes(int length, int maxLength) throws IOException {

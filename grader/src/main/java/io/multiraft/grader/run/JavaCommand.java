@@ -44,11 +44,12 @@ public final class JavaCommand {
     }
 
     /**
-     * The options of the launcher that also make child processes faster: the {@link #archive} and huge pages. Java
-     * ignores them without a warning if it cannot use them.
+     * The options that all child processes get. They include those of the launcher that make them faster: the {@link
+     * #archive} and huge pages. Java ignores these without a warning if it cannot use them.
      */
     static List<String> inheritedOptions() {
         List<String> options = new ArrayList<>(List.of("-Xlog:disable"));
+        options.add("-XX:-OmitStackTraceInFastThrow"); // the stack trace decides whose fault an exception is
         archive().ifPresent(file -> options.add(ARCHIVE_OPTION + file));
         if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES_OPTION)) {
             options.add(HUGE_PAGES_OPTION);

@@ -158,14 +158,13 @@ final class TestRunner {
     }
 
     private TestResultListener launch(RunRequest request, GradingSession session) {
-        session.makeCurrent();
         metrics = session.metrics();
         TestMethod test = request.test();
         LauncherDiscoveryRequest discovery = LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectMethod(test.className(), test.name(), test.trialClass()))
                 .build();
         TestResultListener result = new TestResultListener();
-        launcher.execute(discovery, result);
+        session.execute(() -> launcher.execute(discovery, result));
         return result;
     }
 

@@ -52,9 +52,14 @@ public final class GradingSession {
         return TrialExtension.seedOf(baseSeed, test, runNumber);
     }
 
-    /** Makes this the session of the calling thread. */
-    public void makeCurrent() {
+    /** Executes {@code tests} with this session. Afterwards, the thread no longer keeps the last run in memory. */
+    public void execute(Runnable tests) {
         CURRENT.set(this);
+        try {
+            tests.run();
+        } finally {
+            CURRENT.remove();
+        }
     }
 
     /** Limits each test to one run for each of these seeds. */

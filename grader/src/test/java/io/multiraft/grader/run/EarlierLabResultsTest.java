@@ -75,7 +75,7 @@ class EarlierLabResultsTest {
     @Test
     void aHiddenTestThatDoesNotPassIsNotNamed() {
         assertThat(summarize(test("hidden", Status.INCONCLUSIVE, "")).problems())
-                .containsEntry("1B", "is inconclusive (a hidden test)");
+                .containsEntry("1B", "does not pass a hidden test");
     }
 
     private static LabResult summarize(GradeReport.Test... tests) {
