@@ -39,7 +39,7 @@ record LogModel(List<LogEntry> entries) {
 
     /** Whether there is an entry at {@code index} with this term. There is nothing to compare at index 0. */
     boolean matches(long index, long term) {
-        return index == 0 || (index <= lastIndex() && term(index) == term);
+        return index == 0 || (index > 0 && index <= lastIndex() && term(index) == term);
     }
 
     /** The first {@code count} entries. */

@@ -979,6 +979,10 @@ final class RaftJudge implements Observer {
         if (!isFromCurrentLeader(request.getTerm(), "AppendEntries")) {
             return;
         }
+        Violation.unless(
+                matchIndex.containsKey(follower),
+                Property.PROTOCOL,
+                () -> "n1 sends an AppendEntries to " + follower + ", which is not one of its followers");
         LogModel log = state.log();
         long prev = request.getPrevLogIndex();
         long last = prev + request.getEntriesCount();
@@ -991,7 +995,7 @@ final class RaftJudge implements Observer {
                         + " an AppendEntries that differs from its own log: prev_log_index " + prev
                         + ", prev_log_term " + request.getPrevLogTerm() + ", "
                         + Quantity.of(request.getEntriesCount(), "entry") + ". "
-                        + (last > log.lastIndex()
+                        + (prev < 0 || prev > log.lastIndex() || last > log.lastIndex()
                                 ? "Its log " + log.describeEnd()
                                 : log.matches(prev, request.getPrevLogTerm())
                                         ? "The request must contain the terms and commands of "

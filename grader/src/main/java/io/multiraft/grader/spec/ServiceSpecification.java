@@ -152,7 +152,7 @@ record ServiceSpecification(KvLimits limits, boolean hasScopes) {
      * The parts of a reply that the handout specifies: the error, the value of a Get, and the limit that was exceeded.
      */
     static KvReply relevantFields(Operation operation, KvReply reply) {
-        KvReply.Builder relevant = KvReply.newBuilder().setError(reply.getError());
+        KvReply.Builder relevant = KvReply.newBuilder().setErrorValue(reply.getErrorValue());
         if (operation == Operation.GET && reply.getError() == ErrorCode.OK) {
             relevant.setValue(reply.getValue());
         } else if (reply.getError() == ErrorCode.TOO_LARGE) {

@@ -2,7 +2,6 @@
 package io.multiraft.grader.check.shard;
 
 import io.multiraft.config.Config;
-import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
@@ -10,6 +9,7 @@ import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
+import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.node.Address;
@@ -52,7 +52,7 @@ public final class KnownConfigs implements Observer {
         if (message.isReply()) {
             ConfigReply reply = message.parse(ConfigReply.parser());
             if (reply.hasConfig() && configServers.contains(message.from())) {
-                add(ConfigEncoding.decode(reply.getConfig()));
+                add(ConfigReplies.configIn(reply));
             }
         } else if (!message.from().equals(admin)) {
             ConfigCommand command = message.parse(ConfigRequest.parser()).getCommand();

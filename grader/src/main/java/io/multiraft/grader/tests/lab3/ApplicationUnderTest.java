@@ -5,12 +5,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.service.Application;
@@ -99,7 +99,7 @@ final class ApplicationUnderTest {
                             + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
                             + " must return this version, but it returned " + FieldText.of(readReply) + ".");
         }
-        return ConfigEncoding.decode(readReply.getConfig());
+        return ConfigReplies.configIn(readReply);
     }
 
     Config latest() {

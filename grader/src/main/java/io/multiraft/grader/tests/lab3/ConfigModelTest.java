@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.ConfigJson;
 import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -16,6 +15,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
+import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
@@ -288,7 +288,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
                 reply.getError() == ErrorCode.OK ? Property.CONFIG_HISTORY : Property.PROTOCOL,
                 () -> description + " is valid and must create version " + version + ", but the reply is "
                         + describe(reply));
-        Config after = ConfigEncoding.decode(n1.query(ConfigCommands.LATEST).getConfig());
+        Config after = ConfigReplies.configIn(n1.query(ConfigCommands.LATEST));
         ConfigHistoryChecker.checkTransition(before, command, after);
         Violation.unless(
                 after.version() == version,
@@ -329,7 +329,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         Config latest = versions.get(versions.size() - 1);
         ConfigReply reply = server.query(ConfigCommands.LATEST);
         Violation.unless(
-                reply.hasConfig() && ConfigEncoding.decode(reply.getConfig()).equals(latest),
+                reply.hasConfig() && ConfigReplies.configIn(reply).equals(latest),
                 server == n1 ? Property.CONFIG_HISTORY : Property.DETERMINISM,
                 server == n1 ? Property.DETERMINISM : Property.CONFIG_HISTORY,
                 () -> server.name + " " + event + ". Then the latest configuration must be " + ConfigJson.write(latest)
@@ -343,8 +343,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         if (exists) {
             Config expected = versions.get(version == -1 ? versions.size() - 1 : (int) version);
             Violation.unless(
-                    reply.hasConfig()
-                            && ConfigEncoding.decode(reply.getConfig()).equals(expected),
+                    reply.hasConfig() && ConfigReplies.configIn(reply).equals(expected),
                     Property.CONFIG_HISTORY,
                     () -> "Version " + expected.version() + " is " + ConfigJson.write(expected) + ", but " + server.name
                             + " returns " + describe(reply));
@@ -369,7 +368,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
 
     private static String describe(ConfigReply reply) {
         if (reply.hasConfig()) {
-            return ConfigJson.write(ConfigEncoding.decode(reply.getConfig()));
+            return ConfigJson.write(ConfigReplies.configIn(reply));
         }
         return reply.getError() == ErrorCode.OK
                 ? "version " + reply.getVersion()
