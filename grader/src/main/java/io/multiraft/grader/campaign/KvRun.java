@@ -2,7 +2,7 @@
 package io.multiraft.grader.campaign;
 
 import io.multiraft.grader.check.kv.KvHistoryChecker;
-import io.multiraft.grader.check.kv.LogGrowthChecker;
+import io.multiraft.grader.check.kv.ReadChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.KvHarness;
@@ -31,7 +31,7 @@ public final class KvRun extends StoreRun {
     /** Name of the optional workload parameter that is 1 if reads must not go through the log. */
     public static final String CHECK_READS_BYPASS_LOG = "readsBypassLog";
 
-    private final LogGrowthChecker logGrowth;
+    private final ReadChecker reads;
     private final Implementations implementations;
     private final ReplicaGroup group;
     private long readIndexCount;
@@ -42,9 +42,9 @@ public final class KvRun extends StoreRun {
         this.implementations = implementations;
         this.group = ReplicaGroup.createObserved(
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
-        this.logGrowth = new LogGrowthChecker(group.servers());
+        this.reads = new ReadChecker(simulation, group.servers());
         simulation.addObserver(new StateOracle());
-        simulation.addObserver(logGrowth);
+        simulation.addObserver(reads);
         simulation.addObserver(new Observer() {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {
@@ -94,8 +94,9 @@ public final class KvRun extends StoreRun {
     void checkFinalState() {
         super.checkFinalState();
         if (schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0) {
-            logGrowth.checkReadsBypassLog(
+            reads.checkReadsBypassLog(
                     group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
+            reads.checkReadsAreConfirmed();
         }
         if (endsWithFailure()) {
             checkThatDataIsReplicated();

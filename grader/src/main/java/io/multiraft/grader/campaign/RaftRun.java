@@ -278,12 +278,22 @@ public final class RaftRun extends ScheduledRun {
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
         // no-op entries and final commands do not show that replication works while there are faults
-        coverage.put(
-                "committed",
-                acceptedDuringFaults.stream().filter(proposals::isApplied).count());
+        long committed =
+                acceptedDuringFaults.stream().filter(proposals::isApplied).count();
+        coverage.put("committed", committed);
         // a leader that waits for all servers avoids the situations in which an election can lose an entry
         coverage.put("commitsDuringOutages", commitsDuringOutages);
         coverage.put("recoveryChecks", (long) group.monitor().recoveryChecks());
+        if (schedule.workload(ENTRIES_PER_COMPACTION) > 0) {
+            // servers that keep their whole log avoid the situations in which a follower needs a snapshot
+            coverage.put("compactedLogs", countLogsSmallerThan(committed * schedule.workload(COMMAND_BYTES)));
+        }
         return coverage;
+    }
+
+    private long countLogsSmallerThan(long bytes) {
+        return group.servers().stream()
+                .filter(server -> RaftHarness.raftBytes(simulation.node(server).currentImage()) < bytes)
+                .count();
     }
 }

@@ -67,6 +67,7 @@ public final class ShardRun extends StoreRun {
     private final SimulatedShardSystem system;
     private final GarbageChecker garbageChecker;
     private final ConfigChanges changes;
+    private long handoversDuringFaults;
 
     /** Creates a run without starting it. */
     public ShardRun(Schedule schedule, Implementations implementations) {
@@ -122,6 +123,7 @@ public final class ShardRun extends StoreRun {
 
     @Override
     void awaitRecovery() {
+        handoversDuringFaults = system.bucketOracle().handovers();
         awaitWhileProgressing("the config servers have not completed a command", changes::isIdle);
         changes.assignAllBuckets();
         awaitMigration();
@@ -222,7 +224,8 @@ public final class ShardRun extends StoreRun {
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
         coverage.put("versions", system.configs().latestVersion());
-        coverage.put("handovers", system.bucketOracle().handovers());
+        // groups that move buckets only after the faults need no retries
+        coverage.put("handoversDuringFaults", handoversDuringFaults);
         coverage.put("chunks", system.chunksReceived());
         return coverage;
     }

@@ -38,6 +38,8 @@ abstract class StoreRun extends ScheduledRun {
     /** Sends commands after all faults have ended; null until the first of these commands. */
     private RandomClient finalClient;
 
+    private long answeredToClientsUnderTest;
+
     /**
      * Creates a run without starting it.
      *
@@ -78,11 +80,13 @@ abstract class StoreRun extends ScheduledRun {
     /** A client that sends random commands. */
     private final class RandomClient extends Client {
         private final KvCaller caller;
+        private final boolean isGraderClient;
         private long lastTokenNumber;
         private Optional<KvResult> lastResult = Optional.empty();
 
         RandomClient(int number, boolean isGraderClient) {
             super(number);
+            this.isGraderClient = isGraderClient;
             this.caller = isGraderClient ? addGraderClient(address, graderClientId()) : addClientUnderTest(address);
         }
 
@@ -102,6 +106,7 @@ abstract class StoreRun extends ScheduledRun {
             caller.execute(command, result -> {
                 lastResult = Optional.of(result);
                 history.recordReturn(operation, result, simulation.nowMicros());
+                answeredToClientsUnderTest += isGraderClient || result instanceof KvResult.GaveUp ? 0 : 1;
                 onComplete.run();
             });
         }
@@ -174,6 +179,8 @@ abstract class StoreRun extends ScheduledRun {
         Map<String, Long> coverage = super.coverage();
         coverage.put("operations", history.operationCount());
         coverage.put("answered", history.completedCount());
+        // a client that always gives up can never violate a property
+        coverage.put("answeredToYourClient", answeredToClientsUnderTest);
         return coverage;
     }
 }

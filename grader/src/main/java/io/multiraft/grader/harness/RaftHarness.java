@@ -17,6 +17,7 @@ import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
+import io.multiraft.storage.MemoryStorage.Image;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
@@ -124,6 +125,11 @@ public final class RaftHarness implements Node {
                     .orElse(0);
         }
         return bytes;
+    }
+
+    /** Size of all other records, in any keyspace, in bytes. */
+    public static long raftBytes(Image image) {
+        return image.toMap().keySet().stream().mapToLong(image::sizeBytes).sum() - stateBytes(image);
     }
 
     private static ByteString slotKey(int slot) {

@@ -106,7 +106,7 @@ public final class LostBucketScenario {
                                 + leader.address() + " it returns another result"));
     }
 
-    /** Lets a leader accept a Put and a Get. */
+    /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
     private AcceptedCommands acceptCommands(List<Config> history) {
         Simulation earlier = newSimulation();
         GroupUnderTest group = boot(earlier, history);
@@ -122,7 +122,16 @@ public final class LostBucketScenario {
                                 + " to the replicated service"));
         send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
         await(earlier, () -> leader.replica().lastRead().isPresent());
-        return new AcceptedCommands(put, leader.replica().lastRead());
+        AcceptedCommands accepted = new AcceptedCommands(put, leader.replica().lastRead());
+        leader.store().takeExecutions();
+        group.delayCommits(false);
+        await(earlier, () -> leader.replica().appliedIndex() >= group.log().lastIndex());
+        // a group that rejects all commands would otherwise pass
+        Violation.unless(
+                !leader.store().takeExecutions().isEmpty(),
+                Property.LIVENESS,
+                () -> "A group owns all buckets and has committed PUT " + KEY + ", but its leader does not execute it");
+        return accepted;
     }
 
     private static void send(ScriptedPeer client, Server server, long clientId, KvCommand command) {

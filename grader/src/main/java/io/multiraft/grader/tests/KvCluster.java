@@ -6,6 +6,7 @@ import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.check.kv.ReadChecker;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.KvHarness;
@@ -38,6 +39,7 @@ public final class KvCluster extends ServerGroup {
 
     private final Implementations implementations;
     private final KvHistoryChecker historyChecker = new KvHistoryChecker();
+    private final ReadChecker readChecker;
     private int clientCount;
     private int compactions;
     private final Map<Address, Long> appliedIndexAtBoot = new HashMap<>();
@@ -51,6 +53,8 @@ public final class KvCluster extends ServerGroup {
             boolean persistenceRequired) {
         super(simulation, size, persistenceRequired);
         this.implementations = implementations;
+        this.readChecker = new ReadChecker(simulation, members);
+        simulation.addObserver(readChecker);
         simulation.addObserver(new StateOracle());
         simulation.addObserver(new Observer() {
             @Override
@@ -149,14 +153,23 @@ public final class KvCluster extends ServerGroup {
         historyChecker.checkLinearizable();
     }
 
-    /** Fails the run unless the server's applied index was above 0 directly after its latest boot. */
-    public void expectStateRecovered(int node) {
+    /** Fails the run unless a majority has confirmed each read so far. */
+    public void expectReadsConfirmed() {
+        readChecker.checkReadsAreConfirmed();
+    }
+
+    /**
+     * Fails the run unless the server's applied index was at least {@code index} directly after its latest boot. Before
+     * its crash, the server must have applied this index, and then have saved another entry.
+     */
+    public void expectStateRecovered(int node, long index) {
+        long recovered = appliedIndexAtBoot.getOrDefault(address(node), 0L);
         expect(
-                appliedIndexAtBoot.getOrDefault(address(node), 0L) > 0,
+                recovered >= index,
                 Property.EXACTLY_ONCE,
-                "n" + node
-                        + " must recover the index of the last applied entry after a crash, but its"
-                        + " StateMachine.appliedIndex was 0 when it created its Raft after the restart");
+                "n" + node + " must recover the index of the last applied entry after a crash. It had applied index "
+                        + index + " before it saved further entries, but its StateMachine.appliedIndex was " + recovered
+                        + " when it created its Raft after the restart");
     }
 
     /** Number of log compactions so far on all servers together. */

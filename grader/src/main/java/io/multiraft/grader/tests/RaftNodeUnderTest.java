@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -67,6 +72,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** By term: the start of each election that began sooner than the minimum timeout after such an input. */
     private final NavigableMap<Long, Long> earlyElectionStarts = new TreeMap<>();
 
+    /** By term: the indices of the entries that the node has created and sent. */
+    private final SetMultimap<Long, Long> sentEntries = TreeMultimap.create();
+
+    /** The term of each command that the node has accepted. */
+    private final Multiset<Long> proposalTerms = HashMultiset.create();
+
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
     RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
         super(simulation);
@@ -93,6 +104,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                         && message.from().equals(members.get(0))
                         && message.methodName().equals("RequestVote")) {
                     recordElection(message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
+                } else if (!message.isReply()
+                        && message.from().equals(members.get(0))
+                        && message.methodName().equals("AppendEntries")) {
+                    recordSentEntries(message.parse(AppendEntriesRequest.parser()));
                 } else if (message.isReply()
                         && message.methodName().equals("AppendEntries")
                         && message.parse(AppendEntriesReply.parser()).getSuccess()) {
@@ -145,23 +160,24 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * Fills the node's empty log with entries of the given terms, sent by {@code n<leader>}. None of them is committed.
      */
     public void fillLog(int leader, long... terms) {
-        LogEntry[] entries = log(terms);
-        for (int start = 0, end = 0; start < terms.length; start = end) {
-            while (end < terms.length && terms[end] == terms[start]) {
+        fillLog(leader, log(terms));
+    }
+
+    /** Fills the node's empty log with {@code entries}, sent by {@code n<leader>}. None of them is committed. */
+    public void fillLog(int leader, LogEntry[] entries) {
+        for (int start = 0, end = 0; start < entries.length; start = end) {
+            long term = entries[start].getTerm();
+            while (end < entries.length && entries[end].getTerm() == term) {
                 end++;
             }
-            AppendEntriesReply reply = appendEntries(
-                    leader,
-                    terms[start],
-                    start,
-                    start == 0 ? 0 : terms[start - 1],
-                    0,
-                    Arrays.copyOfRange(entries, start, end));
+            long prevLogTerm = start == 0 ? 0 : entries[start - 1].getTerm();
+            AppendEntriesReply reply =
+                    appendEntries(leader, term, start, prevLogTerm, 0, Arrays.copyOfRange(entries, start, end));
             expect(
                     reply.getSuccess(),
                     "AppendEntries 4: append the new entries if the log has the entry before them.",
                     "n1 rejected the entry at index " + (start + 1) + " from n" + leader + ", the leader of term "
-                            + terms[start]);
+                            + term);
         }
     }
 
@@ -411,7 +427,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 ByteString.copyFromUtf8(command),
                 result -> RaftHarness.decodeProposedEntry(result).ifPresent(accepted::add));
         simulation.runUntil(simulation.nowMicros() + 20_000, () -> !accepted.isEmpty());
+        accepted.forEach(entry -> proposalTerms.add(entry.term()));
         return accepted.stream().findFirst();
+    }
+
+    /** By term: how many entries the node has created and sent in addition to those of the proposed commands. */
+    public Map<Long, Integer> noOpsByTerm() {
+        return Maps.transformEntries(
+                sentEntries.asMap(), (term, indices) -> indices.size() - proposalTerms.count(term));
+    }
+
+    /** Size of everything that the node stores apart from the records of the state machine, in bytes. */
+    public long raftStateBytes() {
+        return RaftHarness.raftBytes(simulation.node(members.get(0)).currentImage());
     }
 
     /** Requests a read index from the node, without waiting. */
@@ -460,6 +488,14 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     public void expect(boolean holds, Property property, String rule, String facts) {
         if (!holds) {
             throw new Violation(property, facts + ". " + describeUnexpectedElection() + rule);
+        }
+    }
+
+    private void recordSentEntries(AppendEntriesRequest request) {
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            if (request.getEntries(i).getTerm() == request.getTerm()) {
+                sentEntries.put(request.getTerm(), request.getPrevLogIndex() + 1 + i);
+            }
         }
     }
 

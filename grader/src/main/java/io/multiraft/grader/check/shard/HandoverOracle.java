@@ -132,16 +132,24 @@ public final class HandoverOracle implements Observer {
     }
 
     /**
-     * Describes a bucket whose last handover has had no Delete request; empty if there is no such bucket.
+     * Describes a bucket whose last handover has had no Delete request with the reply OK; empty if there is none.
      * Earlier handovers need no such request, because the bucket may have returned and replaced the frozen copy.
      */
     public Optional<String> findMissingDelete() {
         return configs.lastTransfers().stream()
-                .filter(transfer -> !deletionRequested.contains(transfer))
+                .filter(transfer ->
+                        !deletionRequested.contains(transfer) || !confirmations.contains(transfer.handover()))
                 .findFirst()
-                .map(transfer -> "group " + transfer.fromGid() + " has not received a Delete request for bucket "
-                        + transfer.handover().bucket() + " and version "
-                        + transfer.handover().version()
-                        + " since the last chunk. Group " + transfer.toGid() + ", the new owner, must send it.");
+                .map(this::describeMissingDelete);
+    }
+
+    private String describeMissingDelete(Transfer transfer) {
+        String request = "a Delete request for bucket " + transfer.handover().bucket() + " and version "
+                + transfer.handover().version();
+        return deletionRequested.contains(transfer)
+                ? "group " + transfer.toGid() + " has not received OK in reply to " + request + ". It must repeat the"
+                        + " request until group " + transfer.fromGid() + " has confirmed the deletion."
+                : "group " + transfer.fromGid() + " has not received " + request + " since the last chunk. Group "
+                        + transfer.toGid() + ", the new owner, must send it.";
     }
 }

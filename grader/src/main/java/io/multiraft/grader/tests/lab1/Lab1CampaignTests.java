@@ -59,7 +59,8 @@ final class Lab1CampaignTests {
                 "faults>=2",
                 "committed>=20",
                 "commitsDuringOutages>=0.25",
-                "snapshots>=1"
+                "snapshots>=1",
+                "compactedLogs>=1.2"
             })
     void compactionUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.COMPACTION);

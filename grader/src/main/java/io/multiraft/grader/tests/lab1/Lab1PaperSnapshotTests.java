@@ -6,6 +6,7 @@ import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
@@ -21,6 +22,7 @@ import io.multiraft.raft.rpc.SnapshotRecord;
 import io.multiraft.storage.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -38,6 +40,8 @@ final class Lab1PaperSnapshotTests {
 
     private static final String SEND_SNAPSHOT =
             "Log compaction: a leader must send a snapshot to a follower that lacks discarded entries (§7).";
+    private static final int LARGE_ENTRY_BYTES = 10_000;
+
     private static final String LAST_INCLUDED =
             "Log compaction: lastIncludedIndex and lastIncludedTerm stand for the discarded entries, in votes and in"
                     + " the AppendEntries consistency check (§7).";
@@ -223,10 +227,11 @@ final class Lab1PaperSnapshotTests {
             title = "entries next to the compacted part of the log are neither lost nor repeated")
     void entriesNextToTheCompactedPartAreNeitherLostNorRepeated(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-        n1.fillLog(2, 1, 1, 1, 1, 1, 1);
+        LogEntry[] log = logWithLargeFirstEntry(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+        n1.fillLog(2, Arrays.copyOf(log, 6));
         expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 5), "a heartbeat after index 6");
         expectLastApplied(n1, 5);
+        expectFirstEntryRemoved(n1);
         expectAccepted(
                 n1, n1.appendEntries(2, 1, 4, 1, 5, log[4], log[5]), "entries directly after the compacted part");
         expectAccepted(n1, n1.appendEntries(2, 1, 4, 1, 5), "a heartbeat directly after the compacted part");
@@ -255,9 +260,10 @@ final class Lab1PaperSnapshotTests {
             title = "votes take the compacted part of the log into account, also after a restart")
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
-        n1.fillLog(2, 1, 1, 2, 2);
+        n1.fillLog(2, logWithLargeFirstEntry(1, 1, 2, 2));
         expectAccepted(n1, n1.appendEntries(2, 2, 4, 2, 4), "a heartbeat after index 4");
         expectLastApplied(n1, 4);
+        expectFirstEntryRemoved(n1);
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 10);
         expectLastEntry(n1, 4, 2, LAST_INCLUDED);
         n1.restart();
@@ -268,6 +274,22 @@ final class Lab1PaperSnapshotTests {
                 n1, n1.appendEntries(3, 30, 4, 2, 5, entry(30, "5@30")), "an entry directly after the compacted part");
         expectLastApplied(n1, 5);
         expectLastEntry(n1, 5, 30, LAST_INCLUDED);
+    }
+
+    /** A log whose first entry is so large that the size of the storage shows whether it is still there. */
+    private static LogEntry[] logWithLargeFirstEntry(long... terms) {
+        LogEntry[] log = RaftNodeUnderTest.log(terms);
+        log[0] = entry(terms[0], "1@" + terms[0] + " " + GarbageChecker.randomLetters(LARGE_ENTRY_BYTES, 1));
+        return log;
+    }
+
+    private static void expectFirstEntryRemoved(RaftNodeUnderTest n1) {
+        n1.expect(
+                n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
+                Property.SIZE_BUDGET,
+                "compact(index) must remove all entries up to and including index, also from the disk.",
+                "n1, a follower, was told to compact its log up to index 4. Only the entry at index 1 is large, but n1"
+                        + " still stores " + n1.raftStateBytes() + " bytes of term, vote and log");
     }
 
     private static void expectVotesOfNodeWhoseLogEndsAtIndex4(RaftNodeUnderTest n1, long firstTerm) {

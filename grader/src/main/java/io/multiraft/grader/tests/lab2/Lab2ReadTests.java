@@ -89,6 +89,16 @@ final class Lab2ReadTests {
         return read;
     }
 
+    private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1) {
+        n1.noOpsByTerm()
+                .forEach((term, count) -> n1.expect(
+                        count <= 1,
+                        Property.SIZE_BUDGET,
+                        "ReadIndex: reads must write nothing to the log, apart from one no-op per term.",
+                        "n1, the leader of term " + term + ", sent " + count + " different entries of this term"
+                                + " in addition to those of the proposed commands"));
+    }
+
     private static boolean isReady(PendingResult<ReadIndex> read) {
         return read.result().filter(ReadIndex.Ready.class::isInstance).isPresent();
     }
@@ -130,6 +140,9 @@ final class Lab2ReadTests {
                 Property.LINEARIZABILITY,
                 "ReadIndex: the index must not be lower than the commitIndex at the time when the read arrived.",
                 "n1 returned the read index " + index(read) + ", although index " + committed + " was committed");
+        startRead(n1);
+        replyToAppendEntries(n1, 2, 5);
+        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(
@@ -183,6 +196,7 @@ final class Lab2ReadTests {
                 LEADERSHIP_RULE,
                 "n1 returned no read index for at least one of two reads that arrived while it was confirming its"
                         + " leadership for an earlier read, although all peers replied to all requests");
+        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(
@@ -220,6 +234,7 @@ final class Lab2ReadTests {
                 LEADERSHIP_RULE,
                 "n1 returned a read index in term " + term + ", although all replies were to requests of term "
                         + oldTerm);
+        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(
@@ -260,6 +275,9 @@ final class Lab2ReadTests {
                 CURRENT_TERM_RULE,
                 "n1 returned the read index " + index(read)
                         + ", although an earlier leader may have committed index 2");
+        startRead(n1);
+        replyToAppendEntries(n1, 2, 5);
+        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(step = "2D", points = 1, title = "only the leader serves reads, also in a group of one server", runs = 2)
@@ -406,6 +424,7 @@ final class Lab2ReadTests {
                 Property.RPC_BUDGET,
                 "For " + CONCURRENT_READS + " concurrent reads, 3 servers may send at most " + maxSentByServers
                         + " requests, but they sent " + sentByServers);
+        cluster.expectReadsConfirmed();
     }
 
     @Graded(
@@ -467,5 +486,6 @@ final class Lab2ReadTests {
                 newEntries < 10,
                 Property.SIZE_BUDGET,
                 "Reads must write nothing to the log, but " + newEntries + " entries were committed during 20 reads");
+        cluster.expectReadsConfirmed();
     }
 }

@@ -37,6 +37,11 @@ final class Lab2SnapshotTests {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
         StoreClient reader = cluster.retryingClient();
+        for (int i = cluster.random().nextInt(30); i >= 0; i--) {
+            client.put("other", "x");
+        }
+        cluster.awaitAllCaughtUp();
+        long applied = cluster.commitIndex();
         client.append("k", "A");
         client.append("k", "B");
         client.put("gone", "x");
@@ -46,7 +51,7 @@ final class Lab2SnapshotTests {
             cluster.runMillis(100);
             cluster.crash(node);
             cluster.restart(node);
-            cluster.expectStateRecovered(node);
+            cluster.expectStateRecovered(node, applied);
             reader.expectValue(
                     "k", "AB", Property.EXACTLY_ONCE, "A and B were appended once, before n" + node + " restarted");
         }
@@ -246,7 +251,7 @@ final class Lab2SnapshotTests {
         cluster.runMillis(100);
         cluster.crashAll();
         cluster.restartAll();
-        cluster.expectStateRecovered(1);
+        cluster.expectStateRecovered(1, 1);
         String before = reader.get("k").orElse("");
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
         reader.expectValue(

@@ -17,7 +17,7 @@ final class Lab4CampaignTests {
             title = "commands take effect once, in the group that owns the bucket, despite random faults",
             runs = 50,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60"})
+            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60", "answeredToYourClient>=15"})
     void commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults(ShardTrial trial) {
         trial.runRandomSchedule(ShardProfile.FIXED_CONFIG);
     }
@@ -28,7 +28,7 @@ final class Lab4CampaignTests {
             title = "no write is lost or repeated while buckets move, despite random faults",
             runs = 100,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handovers>=1.5"})
+            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})
     void noWriteIsLostWhileBucketsMoveUnderRandomFaults(ShardTrial trial) {
         trial.runRandomSchedule(ShardProfile.MIGRATION);
     }
@@ -39,7 +39,7 @@ final class Lab4CampaignTests {
             title = "previous owners delete what they handed over, and no write is lost, despite random faults",
             runs = 60,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handovers>=1.5"})
+            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})
     void previousOwnersDeleteTheirCopiesUnderRandomFaults(ShardTrial trial) {
         trial.runRandomSchedule(ShardProfile.GARBAGE_COLLECTION);
     }

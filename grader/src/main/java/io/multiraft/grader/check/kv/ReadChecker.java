@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.check.kv;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that reads do not go through the log, and that a majority confirms each of them. It looks only at messages, so
+ * it does not depend on how a service encodes its entries, or on what its Raft claims.
+ */
+public final class ReadChecker implements Observer {
+    /** A leader may append a no-op when it is elected, and its service may propose another one. */
+    private static final int MAX_NO_OPS_PER_TERM = 2;
+
+    private final Simulation simulation;
+    private final List<Address> servers;
+
+    /** Without duplicates, because a server can make a client repeat a request. */
+    private final Set<KvRequest> answeredReads = new HashSet<>();
+
+    private long writeRequests;
+
+    /** For each read: when it first reached a server. All times are in microseconds. */
+    private final Map<KvRequest, Long> arrivals = new HashMap<>();
+
+    /** For each server and each of its peers: when the server sent the latest request to which it has a reply. */
+    private final Table<Address, Address, Long> confirmations = HashBasedTable.create();
+
+    private Optional<String> firstUnconfirmedRead = Optional.empty();
+
+    /** Creates a checker for a group of servers. */
+    public ReadChecker(Simulation simulation, List<Address> servers) {
+        this.simulation = simulation;
+        this.servers = servers;
+    }
+
+    @Override
+    public void onDeliver(Message message) {
+        if (isClientCommand(message) && isRead(message)) {
+            arrivals.putIfAbsent(message.parse(KvRequest.parser()), simulation.nowMicros());
+        } else if (isClientCommand(message)) {
+            writeRequests++;
+        } else if (message.isReply() && isBetweenServers(message)) {
+            confirmations
+                    .row(message.to())
+                    .merge(message.from(), message.request().sentMicros(), Math::max);
+        }
+    }
+
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply()
+                && isClientCommand(message.request())
+                && isRead(message.request())
+                && hasResult(message.parse(KvReply.parser()))) {
+            KvRequest read = message.request().parse(KvRequest.parser());
+            answeredReads.add(read);
+            long arrival = arrivals.get(read);
+            if (firstUnconfirmedRead.isEmpty() && !isConfirmedSince(arrival)) {
+                firstUnconfirmedRead = Optional.of(String.format(
+                        Locale.ROOT,
+                        "At %.3f s, %s returned a result for a read of %s, which had arrived at %.3f s. But no server"
+                                + " had received replies from a majority to requests that it had sent since then.",
+                        message.sentMicros() / 1e6,
+                        message.from(),
+                        message.to(),
+                        arrival / 1e6));
+            }
+        }
+    }
+
+    /** Any server counts, because a read that goes through the log may be committed by a later leader. */
+    private boolean isConfirmedSince(long micros) {
+        for (Address server : servers) {
+            long peers = confirmations.row(server).values().stream()
+                    .filter(sent -> sent >= micros)
+                    .count();
+            if (peers + 1 > servers.size() / 2) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isClientCommand(Message message) {
+        return !message.isReply() && message.methodName().equals("DoCommand") && !servers.contains(message.from());
+    }
+
+    private boolean isBetweenServers(Message message) {
+        return !message.from().equals(message.to())
+                && servers.contains(message.from())
+                && servers.contains(message.to());
+    }
+
+    private static boolean isRead(Message request) {
+        return request.parse(KvRequest.parser()).getCommand().getOperation() == Operation.GET;
+    }
+
+    private static boolean hasResult(KvReply reply) {
+        return reply.getError() == ErrorCode.OK || reply.getError() == ErrorCode.NO_SUCH_KEY;
+    }
+
+    /**
+     * Checks that a majority has confirmed each read so far. Call this after checking the history, because a stale value
+     * shows the problem more clearly.
+     */
+    public void checkReadsAreConfirmed() {
+        Violation.unless(
+                firstUnconfirmedRead.isEmpty(),
+                Property.LINEARIZABILITY,
+                () -> firstUnconfirmedRead.get() + " Without this confirmation, the result may be stale.");
+    }
+
+    /**
+     * Checks the length of the log at the end of a run. Each write request from a client explains one entry, even if it
+     * is repeated. A read counts once, if it has a result.
+     */
+    public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
+        // half the number of reads is a margin for other entries that a service may propose
+        long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + answeredReads.size() / 2;
+        Violation.unless(
+                committedEntries <= maxEntries,
+                Property.SIZE_BUDGET,
+                () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
+                        + " entries were committed, although the servers received only " + writeRequests
+                        + " write requests from clients, including duplicates. Reads with a result: "
+                        + answeredReads.size()
+                        + ". Terms with a leader: " + termsWithLeader + ".");
+    }
+}
