@@ -19,6 +19,12 @@ public final class ReplayedSubmission extends SubmissionProxy {
      */
     public static final long MAX_INPUT_BYTES = 250_000_000;
 
+    /**
+     * Above {@link #MAX_INPUT_BYTES}, the replay continues up to this size without keeping the input. A test that fails
+     * for another reason, such as an endless transfer, then reports the same failure as without isolation.
+     */
+    private static final long MAX_REPLAYED_BYTES = 8L << 30;
+
     private final MessageReader record;
     private final List<ReplayedIncarnation> incarnations = new ArrayList<>();
     private long inputBytes;
@@ -59,7 +65,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
         return Optional.ofNullable(problem);
     }
 
-    /** Whether the servers have read more than {@link #MAX_INPUT_BYTES}, so that the replay has ended. */
+    /** Whether the servers have read more than {@link #MAX_INPUT_BYTES}, so that they cannot be repeated. */
     public boolean isOverInputLimit() {
         return inputBytes > MAX_INPUT_BYTES;
     }
@@ -97,10 +103,11 @@ public final class ReplayedSubmission extends SubmissionProxy {
         @Override
         void onSent(byte[] buffer, int length) {
             inputBytes += length;
-            if (isOverInputLimit()) {
+            if (inputBytes > MAX_REPLAYED_BYTES) {
                 throw new InvalidRecordException("the servers have read too much");
+            } else if (!isOverInputLimit()) {
+                input.write(buffer, 0, length);
             }
-            input.write(buffer, 0, length);
         }
 
         @Override

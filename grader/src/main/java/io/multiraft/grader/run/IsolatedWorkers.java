@@ -224,7 +224,8 @@ final class IsolatedWorkers implements Workers {
             }
             if (failure != null) {
                 return new RunOutcome.FailedOutsideRun(Property.CRASH, failure);
-            } else if (submission.isOverInputLimit()) {
+            } else if (submission.isOverInputLimit()
+                    && (judged.hasPassed() || submission.problem().isPresent())) {
                 return new RunOutcome.FailedOutsideRun(
                         Property.SIZE_BUDGET,
                         "the servers read more than " + ReplayedSubmission.MAX_INPUT_BYTES / 1_000_000
