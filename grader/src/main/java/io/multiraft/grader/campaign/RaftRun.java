@@ -292,8 +292,8 @@ public final class RaftRun extends ScheduledRun {
     }
 
     private long countLogsSmallerThan(long bytes) {
-        return group.servers().stream()
-                .filter(server -> RaftHarness.raftBytes(simulation.node(server).currentImage()) < bytes)
+        return simulation.nodes().stream() // some servers are missing if the first one has failed to boot
+                .filter(server -> RaftHarness.raftBytes(server.currentImage()) < bytes)
                 .count();
     }
 }
