@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** A node's access to its environment. All methods are called, and all callbacks run, on the node's event loop. */
+/**
+ * A node's access to its environment. All methods are called, and all callbacks run, on the node's event loop.
+ * {@link #self}, {@link #random} and {@link #storage} always return the same objects.
+ */
 public interface NodeContext {
 
     /** This node's own address. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -9,6 +10,7 @@ import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.KvServiceGrpc;
+import io.multiraft.node.NodeContext;
 import io.multiraft.raft.RaftEvent;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -64,6 +66,15 @@ final class BoundaryTypes {
      * {@link Object} stands for the submission's own types.
      */
     static final List<Class<?>> TYPES = findTypes();
+
+    /**
+     * Methods that always return the same object, so that only the first call has to cross the boundary. They would
+     * otherwise make up a fifth of all calls. {@link #METHODS} begins with them.
+     */
+    static final List<Method> CONSTANT_METHODS = List.of(
+            getter(NodeContext.class, "self"),
+            getter(NodeContext.class, "random"),
+            getter(NodeContext.class, "storage"));
 
     /**
      * The methods that one side can call on the other: {@code toString} and the methods of all interfaces in
@@ -148,11 +159,15 @@ final class BoundaryTypes {
                         && method.getReturnType() != float.class
                         && !method.getReturnType().getPackageName().equals("java.util.stream")
                         && Stream.of(method.getParameterTypes()).noneMatch(Class::isArray));
+        // trace events are described by their toString method
+        return Streams.concat(CONSTANT_METHODS.stream(), all, Stream.of(getter(Object.class, "toString")))
+                .distinct()
+                .toList();
+    }
+
+    private static Method getter(Class<?> type, String name) {
         try {
-            // trace events are described by their toString method
-            return Stream.concat(all, Stream.of(Object.class.getMethod("toString")))
-                    .distinct()
-                    .toList();
+            return type.getMethod(name);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException(e);
         }

@@ -8,7 +8,7 @@ import java.lang.reflect.Proxy;
 import java.util.IdentityHashMap;
 
 /** Stands for an object on the other side of the boundary, and passes calls on to it. */
-record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler {
+final class RemoteObject implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
 
     /**
@@ -27,6 +27,25 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
             constructor.setAccessible(true); // saves an access check in each call
             CONSTRUCTORS.put(type, constructor);
         }
+    }
+
+    private final Endpoint endpoint;
+    private final int number;
+
+    /** The results of {@link BoundaryTypes#CONSTANT_METHODS} so far, by the number of the method. */
+    private Object[] constants;
+
+    RemoteObject(Endpoint endpoint, int number) {
+        this.endpoint = endpoint;
+        this.number = number;
+    }
+
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
+    int number() {
+        return number;
     }
 
     /** The remote object that {@code object} is a proxy for; null if it is no such proxy. */
@@ -53,11 +72,23 @@ record RemoteObject(Endpoint endpoint, int number) implements InvocationHandler 
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         int methodNumber = BoundaryTypes.numberOf(method);
         if (methodNumber >= 0) {
-            return endpoint.call(number, methodNumber, arguments == null ? NO_ARGUMENTS : arguments);
+            return methodNumber < BoundaryTypes.CONSTANT_METHODS.size()
+                    ? callOnce(methodNumber)
+                    : endpoint.call(number, methodNumber, arguments == null ? NO_ARGUMENTS : arguments);
         } else if (method.isDefault()) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         return invokeObjectMethod(proxy, method, arguments);
+    }
+
+    private Object callOnce(int method) throws Throwable {
+        if (constants == null) {
+            constants = new Object[BoundaryTypes.CONSTANT_METHODS.size()];
+        }
+        if (constants[method] == null) {
+            constants[method] = endpoint.call(number, method, NO_ARGUMENTS);
+        }
+        return constants[method];
     }
 
     /**

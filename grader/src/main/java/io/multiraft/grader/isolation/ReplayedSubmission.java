@@ -25,6 +25,9 @@ public final class ReplayedSubmission extends SubmissionProxy {
      */
     private static final long MAX_REPLAYED_BYTES = 8L << 30;
 
+    /** The input is stored in blocks of about this size, because most messages have only a few bytes. */
+    private static final int BLOCK_BYTES = 1 << 12;
+
     private final MessageReader record;
     private final List<ReplayedIncarnation> incarnations = new ArrayList<>();
     private long inputBytes;
@@ -77,7 +80,10 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
     private final class ReplayedIncarnation extends ReplayingEndpoint {
         /** Grows without copying, because a copy of the largest permitted input would not fit into the memory. */
-        private final ByteString.Output input = ByteString.newOutput();
+        private ByteString input = ByteString.EMPTY;
+
+        /** The latest messages, which are not in {@link #input} yet. */
+        private final MessageWriter block = new MessageWriter();
 
         private final OutputDigest digest = new OutputDigest();
 
@@ -106,8 +112,16 @@ public final class ReplayedSubmission extends SubmissionProxy {
             if (inputBytes > MAX_REPLAYED_BYTES) {
                 throw new InvalidRecordException("the servers have read too much");
             } else if (!isOverInputLimit()) {
-                input.write(buffer, 0, length);
+                block.append(buffer, 0, length);
             }
+            if (block.size() >= BLOCK_BYTES) {
+                endBlock();
+            }
+        }
+
+        private void endBlock() {
+            input = input.concat(ByteString.copyFrom(block.buffer(), 0, block.size()));
+            block.clear();
         }
 
         @Override
@@ -116,7 +130,8 @@ public final class ReplayedSubmission extends SubmissionProxy {
         }
 
         IncarnationRecord toRecord() {
-            return new IncarnationRecord(input.toByteString(), digest.finish());
+            endBlock();
+            return new IncarnationRecord(input, digest.finish());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
@@ -19,6 +20,8 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.node.NodeContext;
+import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.service.Application;
 import io.multiraft.service.StateReader;
@@ -109,6 +112,25 @@ class IsolationTest {
         Implementations submission = new Implementations(classes);
         assertThat(incarnationsIn(submission, request(test, classes)))
                 .allMatch(incarnation -> isRepeatable(new Implementations(classes), incarnation));
+    }
+
+    @Test
+    void aContextReturnsTheSameObjectsEachTime() {
+        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
+        CompiledLayers classes = reference(test);
+        RaftFactory reference = new Implementations(classes).raft();
+        RaftFactory checking = (config, stateMachine, listener) -> {
+            Raft raft = reference.create(config, stateMachine, listener);
+            return Reflection.newProxy(Raft.class, (proxy, method, arguments) -> {
+                if (arguments != null && arguments[0] instanceof NodeContext context) {
+                    assertThat(context.random()).isSameAs(context.random());
+                    assertThat(context.storage()).isSameAs(context.storage());
+                }
+                return method.invoke(raft, arguments);
+            });
+        };
+        assertThat(incarnationsIn(new Implementations(type -> checking), request(test, classes)))
+                .allMatch(incarnation -> isRepeatable(new Implementations(type -> checking), incarnation));
     }
 
     @Test
