@@ -44,7 +44,9 @@ public final class KvRun extends StoreRun {
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
         this.reads = new ReadChecker(simulation, group.servers());
         simulation.addObserver(new StateOracle());
-        simulation.addObserver(reads);
+        if (checksReads()) {
+            simulation.addObserver(reads);
+        }
         simulation.addObserver(new Observer() {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {
@@ -53,6 +55,10 @@ public final class KvRun extends StoreRun {
                 readIndexCount += isReadIndex ? 1 : 0;
             }
         });
+    }
+
+    private boolean checksReads() {
+        return schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0;
     }
 
     @Override
@@ -93,7 +99,7 @@ public final class KvRun extends StoreRun {
     @Override
     void checkFinalState() {
         super.checkFinalState();
-        if (schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0) {
+        if (checksReads()) {
             reads.checkReadsBypassLog(
                     group.monitor().committedIndex(), group.monitor().countTermsWithLeader());
             reads.checkReadsAreConfirmed();

@@ -9,6 +9,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
@@ -180,7 +181,7 @@ public final class ShardRun extends StoreRun {
     /** Moves a bucket with a large value, whose size reveals an old copy however a server encodes it. */
     private void checkThatStorageShrinks() {
         int bucket = Math.floorMod(schedule.seed(), system.nBuckets());
-        String padding = GarbageChecker.randomLetters(LARGE_VALUE_BYTES, schedule.seed());
+        String padding = SimRandom.of(schedule.seed()).nextLetters(LARGE_VALUE_BYTES);
         executeAndWait(
                 writeCommand(Operation.PUT, keyIn(bucket), PUT_PREFIX + "0." + system.nBuckets() + ";", padding));
         awaitAllApplied();

@@ -127,7 +127,7 @@ public final class RaftHarness implements Node {
         return bytes;
     }
 
-    /** Size of all other records, in any keyspace, in bytes. */
+    /** Size of all other records, in any keyspace, in bytes. This includes snapshot chunks that Raft has kept. */
     public static long raftBytes(Image image) {
         return image.toMap().keySet().stream().mapToLong(image::sizeBytes).sum() - stateBytes(image);
     }

@@ -114,6 +114,18 @@ public final class SimRandom implements RandomGenerator {
         return nextLong() < 0;
     }
 
+    /**
+     * Returns text that a server cannot compress by more than 30%. The size of the storage therefore shows whether a
+     * server has kept a copy of it, however the copy is encoded.
+     */
+    public String nextLetters(int length) {
+        char[] letters = new char[length];
+        for (int i = 0; i < length; i++) {
+            letters[i] = (char) ((nextBoolean() ? 'a' : 'A') + nextInt(26));
+        }
+        return new String(letters);
+    }
+
     /** Returns true with a probability of {@code permille} / 1000. */
     public boolean chancePermille(int permille) {
         return permille > 0 && nextInt(1000) < permille;

@@ -952,7 +952,7 @@ public final class ShardModelTest extends ModelBasedTest<ScriptedStep<ShardStep>
     /** The size of this value reveals an old copy of its bucket, however a server encodes the copy. */
     private void writeLargeValue() {
         int bucket = valueCount % buckets;
-        String value = GarbageChecker.randomLetters(GarbageChecker.LARGE_VALUE_BYTES, valueCount);
+        String value = SimRandom.of(valueCount).nextLetters(GarbageChecker.LARGE_VALUE_BYTES);
         record("A client writes a value of " + value.length() + " bytes to bucket " + bucket + ".");
         sendAsExaminer(Operation.PUT, keys.get(bucket).get(1), value);
         run(10 * MILLI);

@@ -3,7 +3,6 @@ package io.multiraft.grader.tests;
 
 import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
 import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
-import static io.multiraft.grader.check.shard.GarbageChecker.randomLetters;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
@@ -25,6 +24,7 @@ import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvReply;
@@ -268,7 +268,7 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Writes a unique value to {@code key}, with {@code paddingBytes} more bytes at its end. */
     public void write(StoreClient client, String key, int paddingBytes) {
-        String value = uniqueValue(key) + randomLetters(paddingBytes, valueCount);
+        String value = uniqueValue(key) + SimRandom.of(valueCount).nextLetters(paddingBytes);
         client.put(key, value);
         expectedValues.put(key, value);
     }
@@ -287,7 +287,7 @@ public final class ShardCluster extends SystemUnderTest {
      */
     public void fill(StoreClient client, int bucket, int bytes) {
         String key = keysOf(bucket).skip(1).findFirst().orElseThrow();
-        String value = uniqueValue(key) + randomLetters(bytes, valueCount);
+        String value = uniqueValue(key) + SimRandom.of(valueCount).nextLetters(bytes);
         client.put(key, value);
         unreadValues.put(key, value);
     }

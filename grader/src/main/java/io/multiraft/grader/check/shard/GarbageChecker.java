@@ -4,7 +4,6 @@ package io.multiraft.grader.check.shard;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,19 +50,6 @@ public final class GarbageChecker {
         this.configs = configs;
         this.lastMessages = lastMessages;
         this.bucketOf = bucketOf;
-    }
-
-    /**
-     * Text that a server cannot compress by more than 30%. As part of a value, it reveals an old copy by the size of
-     * the storage, however the server encodes the copy.
-     */
-    public static String randomLetters(int length, long seed) {
-        SimRandom random = SimRandom.of(seed);
-        char[] letters = new char[length];
-        for (int i = 0; i < length; i++) {
-            letters[i] = (char) ((random.nextBoolean() ? 'a' : 'A') + random.nextInt(26));
-        }
-        return new String(letters);
     }
 
     /** Adds a token, such as {@code p3.17;}, which occurs only in a value of {@code key}. */

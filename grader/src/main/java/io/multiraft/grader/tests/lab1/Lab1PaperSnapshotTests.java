@@ -6,9 +6,9 @@ import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -279,7 +279,7 @@ final class Lab1PaperSnapshotTests {
     /** A log whose first entry is so large that the size of the storage shows whether it is still there. */
     private static LogEntry[] logWithLargeFirstEntry(long... terms) {
         LogEntry[] log = RaftNodeUnderTest.log(terms);
-        log[0] = entry(terms[0], "1@" + terms[0] + " " + GarbageChecker.randomLetters(LARGE_ENTRY_BYTES, 1));
+        log[0] = entry(terms[0], "1@" + terms[0] + " " + SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES));
         return log;
     }
 
