@@ -38,7 +38,7 @@ abstract class StoreRun extends ScheduledRun {
     /** Sends commands after all faults have ended; null until the first of these commands. */
     private RandomClient finalClient;
 
-    private long answeredToClientsUnderTest;
+    private long completedByClientsUnderTest;
 
     /**
      * Creates a run without starting it.
@@ -106,7 +106,7 @@ abstract class StoreRun extends ScheduledRun {
             caller.execute(command, result -> {
                 lastResult = Optional.of(result);
                 history.recordReturn(operation, result, simulation.nowMicros());
-                answeredToClientsUnderTest += isGraderClient || result instanceof KvResult.GaveUp ? 0 : 1;
+                completedByClientsUnderTest += isGraderClient || result instanceof KvResult.GaveUp ? 0 : 1;
                 onComplete.run();
             });
         }
@@ -180,7 +180,7 @@ abstract class StoreRun extends ScheduledRun {
         coverage.put("operations", history.operationCount());
         coverage.put("answered", history.completedCount());
         // a client that always gives up can never violate a property
-        coverage.put("answeredToYourClient", answeredToClientsUnderTest);
+        coverage.put("completedByYourClient", completedByClientsUnderTest);
         return coverage;
     }
 }

@@ -62,7 +62,7 @@ public record TestCase(
                 return Optional.of(String.format(
                         Locale.ROOT,
                         "coverage is too low for a conclusive result: \"%s\" averaged %.2f per run in %d runs, and at"
-                                + " least %.2f is required",
+                                + " least %.2f is required; docs/grader.md#coverage explains this counter",
                         requirement.counter(),
                         average,
                         runs,

@@ -76,7 +76,7 @@ public final class ReadChecker implements Observer {
             if (firstUnconfirmedRead.isEmpty() && !isConfirmedSince(arrival)) {
                 firstUnconfirmedRead = Optional.of(String.format(
                         Locale.ROOT,
-                        "At %.3f s, %s returned a result for a read of %s, which had arrived at %.3f s. But no server"
+                        "At %.3f s, %s returned a result for a read from %s, which had arrived at %.3f s. But no server"
                                 + " had received replies from a majority to requests that it had sent since then.",
                         message.sentMicros() / 1e6,
                         message.from(),

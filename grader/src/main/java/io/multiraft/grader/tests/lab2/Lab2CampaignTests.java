@@ -27,7 +27,7 @@ final class Lab2CampaignTests {
             title = "each command takes effect once under random network faults, however often it is sent",
             runs = 400,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "answeredToYourClient>=15"})
+            requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "completedByYourClient>=15"})
     void commandsTakeEffectOnceUnderRandomFaults(KvTrial trial) {
         trial.runRandomSchedule(KvProfile.RETRIES);
     }

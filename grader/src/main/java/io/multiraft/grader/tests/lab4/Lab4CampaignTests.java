@@ -17,7 +17,7 @@ final class Lab4CampaignTests {
             title = "commands take effect once, in the group that owns the bucket, despite random faults",
             runs = 50,
             hasRandomRuns = true,
-            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60", "answeredToYourClient>=15"})
+            requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60", "completedByYourClient>=15"})
     void commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults(ShardTrial trial) {
         trial.runRandomSchedule(ShardProfile.FIXED_CONFIG);
     }
