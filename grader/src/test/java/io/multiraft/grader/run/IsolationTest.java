@@ -25,6 +25,8 @@ import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.service.Application;
 import io.multiraft.service.StateReader;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.WriteBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -38,6 +40,8 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,19 +122,48 @@ class IsolationTest {
     void aContextReturnsTheSameObjectsEachTime() {
         TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
         CompiledLayers classes = reference(test);
+        Implementations submission = referenceWithHook(classes, context -> {
+            assertThat(context.random()).isSameAs(context.random());
+            assertThat(context.storage()).isSameAs(context.storage());
+        });
+        assertThat(incarnationsIn(submission, request(test, classes)))
+                .allMatch(incarnation -> isRepeatable(submission, incarnation));
+    }
+
+    @Test
+    void aReplayEndsWhenTheServersHaveReadManyGigabytes() {
+        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
+        CompiledLayers classes = reference(test);
+        RunRequest request = request(test, classes);
+        ByteString key = ByteString.copyFromUtf8("key");
+        WriteBatch megabyte = WriteBatch.builder()
+                .put("large", key, ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+        Implementations submission = referenceWithHook(classes, context -> {
+            context.storage().write(Durability.RELAXED, megabyte);
+            IntStream.range(0, 9_000).forEach(i -> context.storage().get("large", key));
+        });
+        ReplayedSubmission replayed = replay(record(submission, request).record());
+
+        assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
+                .isFalse();
+        assertThat(replayed.isOverInputLimit()).isTrue();
+        assertThat(replayed.problem()).contains("the servers have read too much");
+    }
+
+    /** The reference Raft, whose servers pass their context to {@code beforeStart} before they start. */
+    private static Implementations referenceWithHook(CompiledLayers classes, Consumer<NodeContext> beforeStart) {
         RaftFactory reference = new Implementations(classes).raft();
-        RaftFactory checking = (config, stateMachine, listener) -> {
+        RaftFactory factory = (config, stateMachine, listener) -> {
             Raft raft = reference.create(config, stateMachine, listener);
             return Reflection.newProxy(Raft.class, (proxy, method, arguments) -> {
-                if (arguments != null && arguments[0] instanceof NodeContext context) {
-                    assertThat(context.random()).isSameAs(context.random());
-                    assertThat(context.storage()).isSameAs(context.storage());
+                if (method.getName().equals("start")) {
+                    beforeStart.accept((NodeContext) arguments[0]);
                 }
                 return method.invoke(raft, arguments);
             });
         };
-        assertThat(incarnationsIn(new Implementations(type -> checking), request(test, classes)))
-                .allMatch(incarnation -> isRepeatable(new Implementations(type -> checking), incarnation));
+        return new Implementations(type -> factory);
     }
 
     @Test
