@@ -7,11 +7,11 @@ import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.shrink.Shrinker;
+import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ThrowableSummary;
-import io.multiraft.grader.sim.TooManyEvents;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
@@ -211,7 +211,7 @@ final class TestRunner {
                     violation.alsoViolated().stream().toList(),
                     thrown.getMessage(),
                     lastRun(session));
-        } else if (thrown instanceof TooManyEvents) {
+        } else if (thrown instanceof BudgetExceeded) {
             return new RunOutcome.FailedInRun(
                     totals, Property.RPC_BUDGET, List.of(), thrown.getMessage(), lastRun(session));
         } else if (thrown instanceof NodeFailure failure) {

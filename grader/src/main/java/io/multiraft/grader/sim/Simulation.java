@@ -41,6 +41,12 @@ public final class Simulation {
 
     private static final long EVENT_BUDGET_PER_SECOND = 50_000;
 
+    /**
+     * The nodes of a run may send this many bytes. An endless exchange of large messages reaches this limit long before
+     * the limits of isolated grading, so it fails in the same way with and without isolation.
+     */
+    private static final long BYTE_BUDGET = 2_000_000_000;
+
     private final long seed;
     private final DiskModel disk;
     private final SimNetwork network;
@@ -71,6 +77,7 @@ public final class Simulation {
     private long now;
     private long nextSequence;
     private long eventCount;
+    private long sentBytes;
     private long lastMessageId;
 
     /** Creates a run without nodes, at virtual time 0. */
@@ -173,11 +180,15 @@ public final class Simulation {
 
     private void checkBudget() {
         if (eventCount > EVENT_BUDGET_BASE + EVENT_BUDGET_PER_SECOND * (now / 1_000_000 + 1)) {
-            throw new TooManyEvents(
+            throw new BudgetExceeded(
                     "The run had " + eventCount + " events in " + now / 1_000_000 + " virtual seconds (number of"
                             + " nodes: " + nodes.size()
                             + "), far more than a correct implementation needs. Look for a handler that sends"
                             + " messages or sets timers in an endless loop.");
+        } else if (sentBytes > BYTE_BUDGET) {
+            throw new BudgetExceeded("The nodes sent more than " + BYTE_BUDGET / 1_000_000_000 + " GB in this run, far"
+                    + " more than a correct implementation needs. Look for a large message that is sent again and"
+                    + " again, for example after each rejection.");
         }
     }
 
@@ -555,6 +566,7 @@ public final class Simulation {
         } else {
             node.setLaterReply(message);
         }
+        sentBytes += message.payload().size();
         recordSend(message);
         for (Observer observer : observers) {
             observer.onSend(message);

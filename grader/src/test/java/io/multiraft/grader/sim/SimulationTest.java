@@ -12,6 +12,8 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeRuntime;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -263,7 +265,27 @@ class SimulationTest {
     void aRunInWhichTimeStandsStillIsStopped() {
         Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, SYNC_TAKES_A_MILLISECOND);
         simulation.addNode(LEFT, report -> (context, services) -> loop(context));
-        assertThatThrownBy(() -> simulation.runUntil(10_000_000)).isInstanceOf(TooManyEvents.class);
+        assertThatThrownBy(() -> simulation.runUntil(10_000_000)).isInstanceOf(BudgetExceeded.class);
+    }
+
+    @Test
+    void aRunThatSendsGigabytesIsStopped() {
+        Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, SYNC_TAKES_A_MILLISECOND);
+        LogEntry megabyte = LogEntry.newBuilder()
+                .setCommand(ByteString.copyFrom(new byte[1_000_000]))
+                .build();
+        AppendEntriesRequest request =
+                AppendEntriesRequest.newBuilder().addEntries(megabyte).build();
+        simulation.addNode(LEFT, report -> (context, services) -> sendEachSecond(context, request));
+        simulation.runUntil(1_990_000_000);
+        assertThatThrownBy(() -> simulation.runUntil(2_010_000_000))
+                .isInstanceOf(BudgetExceeded.class)
+                .hasMessageContaining("more than 2 GB");
+    }
+
+    private static void sendEachSecond(NodeContext context, AppendEntriesRequest request) {
+        context.call(RIGHT, RaftServiceGrpc.getAppendEntriesMethod(), request, CallOptions.DEFAULT, reply -> {});
+        context.setTimer("again", Duration.ofSeconds(1), () -> sendEachSecond(context, request));
     }
 
     private static void loop(NodeContext context) {

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.sim;
+
+/**
+ * Thrown when a run has more events, or sends more bytes, than any correct implementation needs. Without these limits,
+ * such a run might never end.
+ */
+public final class BudgetExceeded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    BudgetExceeded(String message) {
+        super(message);
+    }
+}
