@@ -28,8 +28,8 @@ public final class KvRun extends StoreRun {
     /** Name of the workload parameter that says whether each {@link GraderClient} retries its commands. */
     public static final String RETRY_COMMANDS = "retryCommands";
 
-    /** Name of the optional workload parameter that is 1 if reads must not go through the log. */
-    public static final String CHECK_READS_BYPASS_LOG = "readsBypassLog";
+    /** Name of the optional workload parameter that is 1 if a {@link ReadChecker} checks the reads. */
+    public static final String CHECK_READS = "readsBypassLog";
 
     private final ReadChecker reads;
     private final Implementations implementations;
@@ -58,7 +58,7 @@ public final class KvRun extends StoreRun {
     }
 
     private boolean checksReads() {
-        return schedule.workload().getOrDefault(CHECK_READS_BYPASS_LOG, 0L) != 0;
+        return schedule.workload().getOrDefault(CHECK_READS, 0L) != 0;
     }
 
     @Override

@@ -103,7 +103,7 @@ public final class KvSchedules {
         workload.put(RaftRun.CHECK_DURABILITY, profile.hasCrashes() ? 1L : 0L);
         // the limit for the log depends on the number of terms, which a single server does not reveal in any message
         if (profile.isReadHeavy() && nodes > 1) {
-            workload.put(KvRun.CHECK_READS_BYPASS_LOG, 1L);
+            workload.put(KvRun.CHECK_READS, 1L);
             if (random.chancePermille(125)) {
                 // without retries, the entries of reads cannot be passed off as those of repeated writes
                 workload.put(KvRun.GRADER_CLIENTS, ALL_CLIENTS);

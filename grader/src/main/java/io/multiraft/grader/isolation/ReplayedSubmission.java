@@ -21,7 +21,8 @@ public final class ReplayedSubmission extends SubmissionProxy {
 
     /**
      * Above {@link #MAX_INPUT_BYTES}, the replay continues up to this size without keeping the input. A test that fails
-     * for another reason, such as an endless transfer, then reports the same failure as without isolation.
+     * for another reason then reports the same failure as without isolation. The simulation stops an endless exchange
+     * of messages earlier, so only repeated reads from the storage should reach this limit.
      */
     private static final long MAX_REPLAYED_BYTES = 8L << 30;
 

@@ -45,7 +45,7 @@ public final class Simulation {
      * The nodes of a run may send this many bytes. An endless exchange of large messages reaches this limit long before
      * the limits of isolated grading, so it fails in the same way with and without isolation.
      */
-    private static final long BYTE_BUDGET = 2_000_000_000;
+    private static final long MAX_SENT_BYTES = 2_000_000_000;
 
     private final long seed;
     private final DiskModel disk;
@@ -185,10 +185,11 @@ public final class Simulation {
                             + " nodes: " + nodes.size()
                             + "), far more than a correct implementation needs. Look for a handler that sends"
                             + " messages or sets timers in an endless loop.");
-        } else if (sentBytes > BYTE_BUDGET) {
-            throw new BudgetExceeded("The nodes sent more than " + BYTE_BUDGET / 1_000_000_000 + " GB in this run, far"
-                    + " more than a correct implementation needs. Look for a large message that is sent again and"
-                    + " again, for example after each rejection.");
+        } else if (sentBytes > MAX_SENT_BYTES) {
+            throw new BudgetExceeded(
+                    "The nodes sent more than " + MAX_SENT_BYTES / 1_000_000_000 + " GB in this run, far"
+                            + " more than a correct implementation needs. Look for a large message that is sent again and"
+                            + " again, for example after each rejection.");
         }
     }
 
