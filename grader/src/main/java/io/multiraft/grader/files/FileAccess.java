@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class FileAccess {
     private FileAccess() {}
 
-    /** The content of a text file. */
+    /** The content of a file that a program has written in UTF-8. For the files of people, see {@link TextFile}. */
     public static String read(Path file) {
         try {
             return Files.readString(file);

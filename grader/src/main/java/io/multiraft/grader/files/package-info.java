@@ -1,3 +1,3 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Access to files, with unchecked exceptions. */
+/** Access to files, with unchecked exceptions: people's text files, and the files that make up a solution. */
 package io.multiraft.grader.files;

@@ -35,13 +35,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
@@ -251,6 +252,7 @@ public final class LayerCompiler {
             throw new IllegalStateException(
                     "this Java installation has no compiler: install a JDK and set JAVA_HOME to its folder");
         }
+        SortedMap<Path, String> sources = tree.texts();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         try (StandardJavaFileManager files =
                 compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
@@ -274,7 +276,9 @@ public final class LayerCompiler {
                             diagnostics,
                             options,
                             null,
-                            files.getJavaFileObjectsFromPaths(tree.files()))
+                            sources.entrySet().stream()
+                                    .map(LayerCompiler::inMemory)
+                                    .toList())
                     .call();
             if (limit.isExceeded()) {
                 throw new ImplementationException(
@@ -283,9 +287,24 @@ public final class LayerCompiler {
             }
             if (!compiled) {
                 throw new ImplementationException(
-                        ImplementationException.Kind.CODE, describe(tree, diagnostics, compilerOutput.toString()));
+                        ImplementationException.Kind.CODE,
+                        CompilerErrors.describe(tree, diagnostics.getDiagnostics(), compilerOutput.toString()));
             }
         }
+    }
+
+    private static JavaFileObject inMemory(Map.Entry<Path, String> source) {
+        return new SimpleJavaFileObject(source.getKey().toUri(), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public String getName() {
+                return source.getKey().toString();
+            }
+
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return source.getValue();
+            }
+        };
     }
 
     /** All classes of a layer must be in its package or a subpackage. */
@@ -307,33 +326,6 @@ public final class LayerCompiler {
                                 + " must be in this package or a subpackage of it");
             }
         }
-    }
-
-    /**
-     * The errors in the format of javac, with paths relative to the repository of the sources. The lines after the first
-     * one of each error are indented, so that a quoted line of the source cannot pass for a line of the report.
-     */
-    private static String describe(
-            SourceTree tree, DiagnosticCollector<JavaFileObject> diagnostics, String compilerOutput) {
-        List<String> errors = diagnostics.getDiagnostics().stream()
-                .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
-                .map(diagnostic -> diagnostic.toString().replace(tree.repository() + File.separator, ""))
-                .map(error -> error.lines().collect(Collectors.joining(System.lineSeparator() + "  | ")))
-                .toList();
-        if (errors.isEmpty()) {
-            String reason = compilerOutput
-                    .lines()
-                    .filter(line -> line.matches("[\\w.]+(Error|Exception)\\b.*"))
-                    .findFirst()
-                    .orElse("no reason given");
-            return "the compiler failed on " + tree.repository().relativize(tree.folder()) + ": " + reason;
-        }
-        return String.join(System.lineSeparator(), errors)
-                + System.lineSeparator()
-                + errors.size()
-                + (errors.size() == 1 ? " error: " : " errors: ")
-                + "the code does not compile"
-                + (errors.size() > 3 ? "; fix the first error first, it may cause others" : "");
     }
 
     /** The jars or folders that implementations are compiled against. */

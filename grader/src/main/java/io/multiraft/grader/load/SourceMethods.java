@@ -6,7 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import io.multiraft.grader.files.FileAccess;
-import java.nio.charset.StandardCharsets;
+import io.multiraft.grader.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class SourceMethods {
 
     /** The methods in {@code file}. */
     public SourceMethods(Path file) {
-        this.text = new String(FileAccess.readBytes(file), StandardCharsets.UTF_8); // tolerates invalid UTF-8
+        this.text = TextFile.decode(FileAccess.readBytes(file)).text();
         this.file = file;
         this.lines = text.lines()
                 .map(line -> Ascii.truncate(line, MAX_LINE_LENGTH, ""))

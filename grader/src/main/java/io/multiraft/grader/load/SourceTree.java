@@ -4,14 +4,20 @@ package io.multiraft.grader.load;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.SolutionFiles;
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The source files of one lab of one implementation; they may contain several {@link Layer}s.
@@ -75,7 +81,7 @@ public record SourceTree(String name, Path root, String packageName) {
     }
 
     /**
-     * All source files, sorted by path.
+     * All source files that {@link SolutionFiles belong to the solution}, sorted by path.
      *
      * @throws ImplementationException if there is a symbolic link, which could lead to code or files of other people,
      *     if a name contains a control character, or if the files are too large
@@ -87,17 +93,55 @@ public record SourceTree(String name, Path root, String packageName) {
         for (Path path = folder().normalize(); path != null && !path.equals(repository()); path = path.getParent()) {
             requireNoLink(path);
         }
-        try (Stream<Path> paths = Files.walk(folder())) {
-            List<Path> files = paths.peek(this::requireNoLink)
-                    .filter(path -> path.toString().endsWith(".java") && Files.isRegularFile(path))
-                    .sorted()
+        try {
+            Map<String, Path> candidates = new HashMap<>();
+            addCandidates(folder(), candidates);
+            List<Path> files = SolutionFiles.select(candidates.keySet()).stream()
+                    .map(candidates::get)
                     .toList();
+            files.forEach(this::requireNoLink);
             files.forEach(this::requirePrintableName);
             requireSmall(files);
             return files;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Does not look at leftovers at all: an editor may delete its temporary file at any moment. */
+    private void addCandidates(Path parent, Map<String, Path> candidates) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent)) {
+            for (Path entry : entries) {
+                if (SolutionFiles.isLeftover(entry.getFileName().toString())) {
+                    continue;
+                }
+                if (Files.isDirectory(entry)) {
+                    requireNoLink(entry);
+                    addCandidates(entry, candidates);
+                } else if (Files.isRegularFile(entry) || Files.isSymbolicLink(entry)) {
+                    candidates.put(FileAccess.relativePath(folder(), entry), entry);
+                }
+            }
+        }
+    }
+
+    /**
+     * The text of each of the {@link #files}, in whichever encoding it was saved.
+     *
+     * @throws ImplementationException if a file is not text
+     */
+    public SortedMap<Path, String> texts() {
+        SortedMap<Path, String> texts = new TreeMap<>();
+        for (Path file : files()) {
+            TextFile content = TextFile.decode(FileAccess.readBytes(file));
+            if (content.isBinary()) {
+                throw new ImplementationException(
+                        ImplementationException.Kind.CODE,
+                        printable(file) + " is not a text file; save it as plain text in UTF-8, or delete it");
+            }
+            texts.put(file, content.text());
+        }
+        return texts;
     }
 
     private void requireSmall(List<Path> files) throws IOException {
@@ -143,7 +187,7 @@ public record SourceTree(String name, Path root, String packageName) {
         Hasher hasher = Hashing.sha256().newHasher();
         for (Path file : files()) {
             byte[] content = FileAccess.readBytes(file);
-            hasher.putString(root.relativize(file) + "\n" + content.length + "\n", StandardCharsets.UTF_8)
+            hasher.putString(FileAccess.relativePath(root, file) + "\n" + content.length + "\n", StandardCharsets.UTF_8)
                     .putBytes(content);
         }
         return hasher.hash().toString();

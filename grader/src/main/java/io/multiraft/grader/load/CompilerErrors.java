@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.load;
+
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.Diagnostic;
+import javax.tools.JavaFileObject;
+
+/** Turns the errors of the compiler into a message, and explains those whose cause it does not name. */
+final class CompilerErrors {
+    private static final String LIMITS = "the labs are compiled as Java 17, whichever JDK is installed, and with no "
+            + "further libraries: newer methods and syntax, such as List.getFirst(), and libraries, such as Lombok, "
+            + "are not available";
+
+    private static final Pattern ILLEGAL_CHARACTER = Pattern.compile("illegal character: '\\\\u(\\p{XDigit}{4})'");
+
+    /** The type in which the compiler has looked for a missing symbol, if it is one of the JDK. */
+    private static final Pattern IN_JDK = Pattern.compile("location: .*?(?:of type|class|interface|package) javax?\\.");
+
+    private static final Pattern MISSING_TYPE = Pattern.compile("symbol: +(class |variable [A-Z][a-z])");
+
+    private CompilerErrors() {}
+
+    /**
+     * The errors in the format of javac, with paths relative to the repository of the sources. The lines after the first
+     * one of each error are indented, so that a quoted line of the source cannot pass for a line of the report.
+     */
+    static String describe(
+            SourceTree tree, List<Diagnostic<? extends JavaFileObject>> diagnostics, String compilerOutput) {
+        List<Diagnostic<? extends JavaFileObject>> errors = diagnostics.stream()
+                .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
+                .toList();
+        if (errors.isEmpty()) {
+            String reason = compilerOutput
+                    .lines()
+                    .filter(line -> line.matches("[\\w.]+(Error|Exception)\\b.*"))
+                    .findFirst()
+                    .orElse("no reason given");
+            return "the compiler failed on " + tree.repository().relativize(tree.folder()) + ": " + reason;
+        }
+        List<String> lines = new ArrayList<>();
+        errors.forEach(error -> lines.add(error.toString()
+                .replace(tree.repository() + File.separator, "")
+                .lines()
+                .collect(Collectors.joining("\n  | "))));
+        encodingRemark(tree).ifPresent(remark -> lines.add("note: " + remark));
+        errors.stream()
+                .flatMap(error -> characterRemark(error).stream())
+                .findFirst()
+                .ifPresent(remark -> lines.add("note: " + remark));
+        if (errors.stream().anyMatch(CompilerErrors::mayExceedLimits)) {
+            lines.add("note: " + LIMITS);
+        }
+        lines.add(errors.size()
+                + (errors.size() == 1 ? " error: " : " errors: ")
+                + "the code does not compile"
+                + (errors.size() > 3 ? "; fix the first error first, it may cause others" : ""));
+        return String.join("\n", lines);
+    }
+
+    private static Optional<String> encodingRemark(SourceTree tree) {
+        return tree.files().stream()
+                .flatMap(file ->
+                        TextFile.decode(FileAccess.readBytes(file))
+                                .remark(tree.folder().relativize(file).toString())
+                                .stream())
+                .findFirst();
+    }
+
+    /** An input method for Chinese types full-width punctuation, and text from a web page has no-break spaces. */
+    private static Optional<String> characterRemark(Diagnostic<?> error) {
+        Matcher illegal = ILLEGAL_CHARACTER.matcher(error.getMessage(Locale.ROOT));
+        return Optional.of(illegal)
+                .filter(Matcher::find)
+                .map(found -> Character.getName(Integer.parseInt(found.group(1), 16)))
+                .map(name -> "\\u" + illegal.group(1) + " is the character \"" + name.toLowerCase(Locale.ROOT)
+                        + "\"; outside comments and strings, type punctuation and spaces in ASCII");
+    }
+
+    /**
+     * Whether the code may be right for a newer Java or with a library. The compiler of JDK 17 knows neither, so it
+     * cannot tell them from a spelling mistake.
+     */
+    private static boolean mayExceedLimits(Diagnostic<?> error) {
+        String code = String.valueOf(error.getCode());
+        String message = error.getMessage(Locale.ROOT);
+        if (code.contains("cant.resolve") || code.contains("invalid.mref") || code.contains("cant.apply")) {
+            return IN_JDK.matcher(message).find()
+                    || MISSING_TYPE.matcher(message).find()
+                    || (code.contains("cant.resolve") && !message.contains("location:"))
+                    || code.contains("invalid.mref");
+        }
+        return code.contains("doesnt.exist")
+                || code.contains("feature.")
+                || code.contains("preview")
+                || code.contains("underscore")
+                || hasRecordPattern(error);
+    }
+
+    /** To the compiler of JDK 17, a record pattern or a guard is an ordinary syntax error. */
+    private static boolean hasRecordPattern(Diagnostic<?> error) {
+        return Pattern.compile("\\b(instanceof|case) +[A-Z][\\w.]*+\\(|\\bcase +[A-Z][\\w.]*+ +\\w++ +when\\b")
+                .matcher(error.toString())
+                .find();
+    }
+}
