@@ -3,18 +3,16 @@ package io.multiraft.host.storage;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -28,9 +26,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class DataDirectory implements AutoCloseable {
-    private static final String FORMAT_NAME = "multi-raft data directory";
-    private static final int VERSION = 5;
-
     /**
      * The open lock files of this process, by the real path of their directory. Such a file must not be opened again:
      * closing any of its descriptors would release the lock of the operating system.
@@ -38,10 +33,14 @@ final class DataDirectory implements AutoCloseable {
     private static final Map<Path, FileChannel> LOCK_FILES = new HashMap<>();
 
     private final Path path;
+    private final NodeIdentity identity;
     private final FileChannel lockFile;
+    private int dataFormat;
 
-    private DataDirectory(Path path, FileChannel lockFile) {
+    private DataDirectory(Path path, NodeIdentity identity, FileChannel lockFile, int dataFormat) {
         this.path = path;
+        this.identity = identity;
+        this.dataFormat = dataFormat;
         this.lockFile = lockFile;
     }
 
@@ -57,10 +56,10 @@ final class DataDirectory implements AutoCloseable {
                 sync(path.toAbsolutePath().getParent());
             }
             requireOwnOrEmpty(path);
+            FormatFile.read(path); // refuses a newer format before the lock is written
             FileChannel channel = lock(path);
             try {
-                checkOrWriteFormatFile(path, identity);
-                return new DataDirectory(path, channel);
+                return new DataDirectory(path, identity, channel, checkOrWriteFormatFile(path, identity));
             } catch (IOException | DataDirectoryException e) {
                 channel.close();
                 throw e;
@@ -73,6 +72,22 @@ final class DataDirectory implements AutoCloseable {
     /** Path of the directory. */
     Path path() {
         return path;
+    }
+
+    /** The node that owns the directory. */
+    NodeIdentity identity() {
+        return identity;
+    }
+
+    /** The format of the data, which is an older one until all {@link Migrations} have run. */
+    int dataFormat() {
+        return dataFormat;
+    }
+
+    /** Records the format of the data. From now on, the directory needs a program that knows the current format. */
+    void setDataFormat(int format) throws IOException {
+        new FormatFile(Migrations.CURRENT_FORMAT, identity.toString(), format).write(path);
+        dataFormat = format;
     }
 
     /** The directory of LevelDB. */
@@ -129,12 +144,12 @@ final class DataDirectory implements AutoCloseable {
      * directory.
      */
     private static void requireOwnOrEmpty(Path path) throws IOException, DataDirectoryException {
-        if (Files.exists(path.resolve("FORMAT"))) {
+        if (Files.exists(path.resolve(FormatFile.NAME))) {
             return;
         }
         try (Stream<Path> files = Files.list(path)) {
             List<String> foreign = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.equals("LOCK") && !name.equals("FORMAT.new"))
+                    .filter(name -> !name.equals("LOCK") && !name.equals(FormatFile.TEMPORARY_NAME))
                     .sorted()
                     .toList();
             if (!foreign.isEmpty()) {
@@ -176,56 +191,19 @@ final class DataDirectory implements AutoCloseable {
         return new DataDirectoryException(path, "is in use by process " + processId);
     }
 
-    /** Checks the {@code FORMAT} file, or creates it. */
-    private static void checkOrWriteFormatFile(Path path, NodeIdentity identity)
+    /** Checks the {@code FORMAT} file, or creates it. Returns the format of the data. */
+    private static int checkOrWriteFormatFile(Path path, NodeIdentity identity)
             throws IOException, DataDirectoryException {
-        Path formatFile = path.resolve("FORMAT");
-        if (Files.exists(formatFile)) {
-            checkFormatFile(path, Files.readAllBytes(formatFile), identity);
-            return;
+        Optional<FormatFile> stored = FormatFile.read(path);
+        if (stored.isEmpty()) {
+            new FormatFile(Migrations.CURRENT_FORMAT, identity.toString(), Migrations.CURRENT_FORMAT).write(path);
+            return Migrations.CURRENT_FORMAT;
         }
-        Path temporary = path.resolve("FORMAT.new");
-        String text = FORMAT_NAME + "\nversion " + VERSION + "\nnode " + identity + "\n";
-        try (FileChannel out = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        rename(temporary, formatFile);
-        sync(path);
-    }
-
-    private static void rename(Path from, Path to) throws IOException {
-        try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        } catch (AtomicMoveNotSupportedException e) {
-            Files.move(from, to);
-        }
-    }
-
-    private static void checkFormatFile(Path path, byte[] content, NodeIdentity identity)
-            throws DataDirectoryException {
-        List<String> lines = new String(content, StandardCharsets.UTF_8).lines().toList();
-        if (lines.size() < 2
-                || !lines.get(0).equals(FORMAT_NAME)
-                || !lines.get(1).matches("version \\d{1,9}")) {
-            throw new DataDirectoryException(path, "is not a data directory of the labs: its FORMAT file is not valid");
-        }
-        int version = Integer.parseInt(lines.get(1).substring("version ".length()));
-        if (version != VERSION) {
+        if (!stored.get().owner().equals(identity.toString())) {
             throw new DataDirectoryException(
-                    path, "has format " + version + ", but this program supports only format " + VERSION);
+                    path, "belongs to node " + stored.get().owner() + ", not to node " + identity);
         }
-        if (lines.size() != 3 || !lines.get(2).startsWith("node ")) {
-            throw new DataDirectoryException(path, "is corrupt: its FORMAT file does not name the node that owns it");
-        }
-        String owner = lines.get(2).substring("node ".length());
-        if (!owner.equals(identity.toString())) {
-            throw new DataDirectoryException(path, "belongs to node " + owner + ", not to node " + identity);
-        }
+        return stored.get().dataVersion();
     }
 
     private static String describe(IOException e) {

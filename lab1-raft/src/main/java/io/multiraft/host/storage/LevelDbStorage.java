@@ -120,12 +120,12 @@ public final class LevelDbStorage implements DurableStorage {
     /**
      * Opens the storage of {@code identity} in the directory {@code path}, and creates the directory if it does not
      * exist. Verifies the checksums of all files. A commit or batch that was being written when the machine or the
-     * process stopped is discarded.
+     * process stopped is discarded. The directory of an earlier release is migrated.
      *
      * @param warnings receives warnings for the user, each a single line, for example that an incomplete write was
      *     discarded
      * @throws DataDirectoryException if the directory is in use, belongs to another node or program, is corrupt, or has
-     *     another format; its data is not changed in this case
+     *     a newer format; its data is not changed in this case
      */
     public static LevelDbStorage open(Path path, NodeIdentity identity, Consumer<String> warnings)
             throws DataDirectoryException {
@@ -141,9 +141,27 @@ public final class LevelDbStorage implements DurableStorage {
             Limits limits,
             Background background)
             throws DataDirectoryException {
-        DataDirectory directory = DataDirectory.open(path, identity);
+        return open(DataDirectory.open(path, identity), Migrations.STEPS, warnings, factory, limits, background);
+    }
+
+    /** Opens the storage in {@code directory}, and migrates it with {@code steps}. Closes the directory on failure. */
+    static LevelDbStorage open(
+            DataDirectory directory,
+            List<Migrations.Step> steps,
+            Consumer<String> warnings,
+            DBFactory factory,
+            Limits limits,
+            Background background)
+            throws DataDirectoryException {
         try {
-            return open(directory, warnings, factory, limits, background);
+            LevelDbStorage storage = recover(directory, warnings, factory, limits, background);
+            try {
+                Migrations.run(steps, directory, storage, warnings);
+                return storage;
+            } catch (IOException | RuntimeException e) {
+                storage.close();
+                throw e;
+            }
         } catch (IOException | StorageException e) {
             directory.close();
             throw directory.unusable("cannot be opened: " + e.getMessage(), e);
@@ -153,7 +171,7 @@ public final class LevelDbStorage implements DurableStorage {
         }
     }
 
-    private static LevelDbStorage open(
+    private static LevelDbStorage recover(
             DataDirectory directory, Consumer<String> warnings, DBFactory factory, Limits limits, Background background)
             throws IOException, DataDirectoryException {
         WriteAheadLogRecovery recovery = WriteAheadLogRecovery.read(directory, warnings);
@@ -161,6 +179,7 @@ public final class LevelDbStorage implements DurableStorage {
         try {
             Memtable memtable =
                     recovery.replay(db.get(MemtableFlush.CHECKPOINT_KEY).map(number -> Keys.toLong(number, 0)));
+            Migrations.begin(directory);
             WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes(), background);
             try {
                 return new LevelDbStorage(directory, db, log, memtable, limits, background);
@@ -280,7 +299,8 @@ public final class LevelDbStorage implements DurableStorage {
         }
     }
 
-    private void deleteRange(KeyRange range) {
+    /** Deletes a range of physical keys. */
+    void deleteRange(KeyRange range) {
         if (!range.isEmpty()) {
             memtable.deleteRange(range);
             uncommittedChanges.deleteRange(range);
@@ -324,7 +344,8 @@ public final class LevelDbStorage implements DurableStorage {
         return scan(number == null ? KeyRange.EMPTY : KeyRange.of(number, from, to));
     }
 
-    private Cursor scan(KeyRange range) {
+    /** Reads a range of physical keys. */
+    Cursor scan(KeyRange range) {
         MergingCursor cursor = new MergingCursor(memtable, immutableMemtable, db.iterate(range), range);
         cursorsOnMemtable.removeIf(MergingCursor::isClosed);
         cursorsOnMemtable.add(cursor);

@@ -90,8 +90,9 @@ class DataDirectoryTest {
     void aNewerFormatIsRefused() throws Exception {
         open().close();
         Path formatFile = folder.resolve("FORMAT");
-        Files.writeString(formatFile, Files.readString(formatFile).replace("version 5", "version 6"));
-        assertRefused("has format 6, but this program supports only format 5");
+        Files.writeString(formatFile, Files.readString(formatFile).replaceFirst("version \\d+", "version 99"));
+        assertRefused("has format 99, but this program supports formats up to " + Migrations.CURRENT_FORMAT
+                + ": start it with the newer version of the labs that has written it");
     }
 
     @Test

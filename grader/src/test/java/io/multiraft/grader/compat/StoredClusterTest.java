@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.multiraft.config.ConfigLayers;
+import io.multiraft.host.HostListener;
+import io.multiraft.host.server.Server;
+import io.multiraft.host.server.ServerDefinition;
+import io.multiraft.host.transport.Routes;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardLayers;
+import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc.ShardKvServiceBlockingStub;
+import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.solutions.lab1.RaftNodeFactory;
+import io.multiraft.solutions.lab2.ReplicaFactory;
+import io.multiraft.solutions.lab2.StoreFactory;
+import io.multiraft.solutions.lab3.ConfigApplicationFactory;
+import io.multiraft.solutions.lab4.ShardKvFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each release has left a cluster that was killed in the middle of two handovers. */
+class StoredClusterTest {
+    private static final Address CONFIG_SERVER = new Address("127.0.0.1:22121");
+
+    /** The stored addresses are routed to ports that the operating system chooses. */
+    private final Map<Address, Address> routes = new HashMap<>();
+
+    private final List<Server> servers = new ArrayList<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<ShardKvServiceBlockingStub> groups = new ArrayList<>();
+    private long sequence;
+
+    @AfterEach
+    void stop() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        servers.forEach(Server::stop);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.multiraft.grader.compat.Releases#all")
+    @Timeout(300)
+    void theHandoversAreCompletedAndAllValuesAreThere(String release, @TempDir Path folder) throws Exception {
+        Path data = Releases.unpack(release, "transfer", folder);
+        start(
+                new ConfigLayers(new RaftNodeFactory(), new ReplicaFactory(), new ConfigApplicationFactory())
+                        .define(1, List.of(CONFIG_SERVER), ServiceOptions.DEFAULT, 10),
+                data.resolve("config-1"));
+        for (int gid : List.of(1, 3, 2)) { // group 2 calls the others
+            startGroup(gid, data);
+        }
+
+        while (!groups.stream().allMatch(StoredClusterTest::hasCompletedAllHandovers)) {
+            Thread.sleep(50); // real servers
+        }
+
+        List<String> expected = Files.readAllLines(data.resolve("expected.tsv"));
+        assertThat(expected).hasSize(10);
+        for (String line : expected) {
+            List<String> fields = Splitter.on('\t').splitToList(line);
+            String value = fields.get(1).repeat(Integer.parseInt(fields.get(2)));
+            execute(Operation.APPEND, fields.get(0), "!");
+            assertThat(execute(Operation.GET, fields.get(0), "").equals(value + "!"))
+                    .as(fields.get(0))
+                    .isTrue();
+        }
+    }
+
+    private void startGroup(int gid, Path data) throws Exception {
+        List<Address> members = List.of(new Address("127.0.0.1:" + (22121 + gid)));
+        Address address = start(
+                new ShardLayers(new RaftNodeFactory(), new ReplicaFactory(), new StoreFactory(), new ShardKvFactory())
+                        .define(gid, 1, members, List.of(CONFIG_SERVER), ShardOptions.DEFAULT),
+                data.resolve("shard-" + gid + "-1"));
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(address.text()).usePlaintext().build();
+        channels.add(channel);
+        groups.add(ShardKvServiceGrpc.newBlockingStub(channel));
+    }
+
+    private Address start(ServerDefinition definition, Path data) throws Exception {
+        Routes anyPort = new Routes(Optional.of(new Address("127.0.0.1:0")), routes);
+        Server server = Server.open(definition, data, anyPort, HostListener.SILENT, notice -> {});
+        servers.add(server);
+        server.start().join();
+        routes.put(definition.address(), server.listenAddress());
+        return server.listenAddress();
+    }
+
+    private static boolean hasCompletedAllHandovers(ShardKvServiceBlockingStub group) {
+        StatusReply status = group.status(StatusRequest.getDefaultInstance());
+        return status.getConfigVersion() == 3
+                && status.getRole().equals("LEADER")
+                && status.getPendingDeletions() == 0
+                && status.getBucketsList().stream().allMatch(bucket -> bucket.getStatus() == BucketStatus.SERVING);
+    }
+
+    private String execute(Operation operation, String key, String value) {
+        ShardRequest request = ShardRequest.newBuilder()
+                .setClientId(1)
+                .setSequence(++sequence)
+                .setCommand(KvCommand.newBuilder()
+                        .setOperation(operation)
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setValue(ByteString.copyFromUtf8(value)))
+                .build();
+        while (true) {
+            for (ShardKvServiceBlockingStub group : groups) {
+                KvReply reply = group.doCommand(request);
+                if (reply.getError() == ErrorCode.OK) {
+                    return reply.getValue().toStringUtf8();
+                }
+                assertThat(reply.getError()).isIn(ErrorCode.WRONG_GROUP, ErrorCode.TIMEOUT);
+            }
+        }
+    }
+}
