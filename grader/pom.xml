@@ -29,6 +29,10 @@
       <artifactId>lab4-shardkv</artifactId>
     </dependency>
     <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -117,7 +121,7 @@
         <configuration>
           <archive>
             <manifest>
-              <mainClass>io.multiraft.grader.cli.Lab</mainClass>
+              <mainClass>io.multiraft.grader.cli.Main</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
