@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.multiraft</groupId>
   <artifactId>multi-raft-labs</artifactId>
-  <version>1.0.0-SNAPSHOT</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Multi-Raft labs</name>
   <licenses>
@@ -126,6 +126,16 @@
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-analysis</artifactId>
         <version>9.9.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-commons</artifactId>
+        <version>9.9.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>0.27.0</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>
