@@ -41,6 +41,16 @@ public record RaftOptions(
         }
     }
 
+    /** Options without {@link #batchProposals}. */
+    public RaftOptions(
+            Duration heartbeatInterval,
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            int maxPayloadBytes,
+            int maxCommandBytes) {
+        this(heartbeatInterval, electionTimeoutMin, electionTimeoutMax, maxPayloadBytes, maxCommandBytes, false);
+    }
+
     /** These options with another heartbeat interval, and with election timeouts of 4 to 8 intervals. */
     public RaftOptions withHeartbeatInterval(Duration interval) {
         return new RaftOptions(

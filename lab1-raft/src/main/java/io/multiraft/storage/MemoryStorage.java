@@ -54,6 +54,12 @@ public class MemoryStorage implements Storage {
             // an image holds no resources other than memory
         }
 
+        /** Whether both images share their content, which shows cheaply that nothing was written in between. */
+        @SuppressWarnings("ReferenceEquality")
+        public boolean sameAs(Image other) {
+            return keyspaces == other.keyspaces;
+        }
+
         /** Total size of all keys and values in {@code keyspace}, in bytes. */
         public long sizeBytes(String keyspace) {
             long size = 0;

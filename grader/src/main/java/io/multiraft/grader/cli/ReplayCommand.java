@@ -9,7 +9,6 @@ import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.Grading;
-import io.multiraft.grader.run.Json;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.StoredSchedule;
@@ -17,7 +16,6 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -152,12 +150,7 @@ final class ReplayCommand implements Callable<Integer> {
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException("the file " + file + " does not exist or cannot be read");
         }
-        try {
-            return Json.read(file, StoredSchedule.class);
-        } catch (UncheckedIOException e) {
-            throw new IllegalArgumentException(file + " is not a stored schedule: "
-                    + e.getCause().getMessage().lines().findFirst().orElse(""));
-        }
+        return StoredSchedule.read(file);
     }
 
     private static TestCase testCase(String name) {

@@ -9,17 +9,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.multiraft.config.Config;
-import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.kv.KvServer;
 import io.multiraft.node.Node;
 import io.multiraft.shard.ShardServer;
 import java.io.File;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -31,20 +28,11 @@ import java.util.ConcurrentModificationException;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * Finds the sources of layers and compiles them against the framework, which is the code that students are given.
@@ -59,12 +47,6 @@ public final class LayerCompiler {
      * applies while it is printed.
      */
     private static final int MAX_UNWRITTEN_METHODS = 100;
-
-    /**
-     * Limits the total size of the compiled classes. Even small sources could otherwise fill the disk, because each
-     * class has its own copy of the constants that it uses.
-     */
-    private static final long MAX_CLASS_BYTES = 16 << 20;
 
     private static final String TEMPORARY_PREFIX = "unfinished-";
 
@@ -247,64 +229,7 @@ public final class LayerCompiler {
 
     /** Compiles {@code tree} without annotation processors. */
     public static void compileInThisProcess(SourceTree tree, List<Path> classPath, Path target) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        if (compiler == null) {
-            throw new IllegalStateException(
-                    "this Java installation has no compiler: install a JDK and set JAVA_HOME to its folder");
-        }
-        SortedMap<Path, String> sources = tree.texts();
-        DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
-        try (StandardJavaFileManager files =
-                compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
-            List<String> options = List.of(
-                    "--release",
-                    "17",
-                    "-proc:none",
-                    "-parameters",
-                    "-g",
-                    "-Xlint:none",
-                    "-nowarn",
-                    "-d",
-                    target.toString(),
-                    "-cp",
-                    classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-            StringWriter compilerOutput = new StringWriter();
-            SizeLimit limit = new SizeLimit(MAX_CLASS_BYTES);
-            boolean compiled = compiler.getTask(
-                            compilerOutput,
-                            new LimitedFileManager(files, limit),
-                            diagnostics,
-                            options,
-                            null,
-                            sources.entrySet().stream()
-                                    .map(LayerCompiler::inMemory)
-                                    .toList())
-                    .call();
-            if (limit.isExceeded()) {
-                throw new ImplementationException(
-                        ImplementationException.Kind.CODE,
-                        "the compiled classes are too large; at most " + (MAX_CLASS_BYTES >> 20) + " MB are allowed");
-            }
-            if (!compiled) {
-                throw new ImplementationException(
-                        ImplementationException.Kind.CODE,
-                        CompilerErrors.describe(tree, diagnostics.getDiagnostics(), compilerOutput.toString()));
-            }
-        }
-    }
-
-    private static JavaFileObject inMemory(Map.Entry<Path, String> source) {
-        return new SimpleJavaFileObject(source.getKey().toUri(), JavaFileObject.Kind.SOURCE) {
-            @Override
-            public String getName() {
-                return source.getKey().toString();
-            }
-
-            @Override
-            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                return source.getValue();
-            }
-        };
+        new Javac(tree, target).compile(classPath);
     }
 
     /** All classes of a layer must be in its package or a subpackage. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.course.Names;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.load.Layer;
@@ -78,6 +79,7 @@ public final class TestCatalogue {
 
     /**
      * The tests that {@code targets} select. A target is {@code all}, a lab, a step, or the name or title of a test.
+     * The name may be that of an earlier release.
      * The words of a single title may also be separate targets, so that users need no quotation marks.
      *
      * @throws IllegalArgumentException if a target matches no test
@@ -99,7 +101,8 @@ public final class TestCatalogue {
         return tests.stream().filter(selected::contains).toList();
     }
 
-    private List<TestCase> matching(String target) {
+    private List<TestCase> matching(String name) {
+        String target = tests.stream().anyMatch(test -> test.name().equals(name)) ? name : TestNames.current(name);
         return tests.stream()
                 .filter(test -> target.equalsIgnoreCase("all") || namesOf(test).anyMatch(target::equalsIgnoreCase))
                 .toList();

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.load;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.multiraft.grader.compat.EarlierApi;
+import io.multiraft.grader.files.SizeLimit;
+import io.multiraft.grader.files.TemporaryFolder;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+
+/** Runs the compiler of the JDK on the sources of one lab, against today's given code or that of an earlier release. */
+final class Javac {
+    /**
+     * Limits the total size of the compiled classes. Even small sources could otherwise fill the disk, because each
+     * class has its own copy of the constants that it uses.
+     */
+    private static final long MAX_CLASS_BYTES = 16 << 20;
+
+    private record Attempt(boolean compiled, List<Diagnostic<? extends JavaFileObject>> diagnostics, String output) {
+        long errorsExplainedBy(EarlierApi api) {
+            return diagnostics.stream()
+                    .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
+                    .filter(error -> api.mayExplain(error.getMessage(Locale.ROOT)))
+                    .count();
+        }
+    }
+
+    private final SourceTree tree;
+    private final SortedMap<Path, String> sources;
+    private final Path target;
+
+    Javac(SourceTree tree, Path target) {
+        this.tree = tree;
+        this.sources = tree.texts();
+        this.target = target;
+    }
+
+    /**
+     * Writes the classes into the target folder.
+     *
+     * @throws ImplementationException with the errors against the release that fits the code best
+     */
+    void compile(List<Path> classPath) throws IOException {
+        Attempt best = attempt(classPath);
+        if (best.compiled()) {
+            return;
+        }
+        for (EarlierApi api : EarlierApi.all()) {
+            if (best.errorsExplainedBy(api) > 0) {
+                Attempt earlier = attemptAgainst(api, classPath);
+                if (earlier.compiled()) {
+                    api.translate(target, tree.packageName());
+                    return;
+                } else if (earlier.errorsExplainedBy(api) < best.errorsExplainedBy(api)) {
+                    best = earlier;
+                }
+            }
+        }
+        throw new ImplementationException(
+                ImplementationException.Kind.CODE, CompilerErrors.describe(tree, best.diagnostics(), best.output()));
+    }
+
+    private Attempt attemptAgainst(EarlierApi api, List<Path> classPath) throws IOException {
+        MoreFiles.deleteDirectoryContents(target, RecursiveDeleteOption.ALLOW_INSECURE);
+        try (TemporaryFolder stubs = new TemporaryFolder("lab-stubs")) {
+            api.writeStubs(classPath, stubs.path());
+            List<Path> withStubs = new ArrayList<>(classPath);
+            withStubs.add(0, stubs.path());
+            return attempt(withStubs);
+        }
+    }
+
+    /** Compiles without annotation processors. */
+    private Attempt attempt(List<Path> classPath) throws IOException {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        if (compiler == null) {
+            throw new IllegalStateException(
+                    "this Java installation has no compiler: install a JDK and set JAVA_HOME to its folder");
+        }
+        DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
+        try (StandardJavaFileManager files =
+                compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
+            List<String> options = List.of(
+                    "--release",
+                    "17",
+                    "-proc:none",
+                    "-parameters",
+                    "-g",
+                    "-Xlint:none",
+                    "-nowarn",
+                    "-d",
+                    target.toString(),
+                    "-cp",
+                    classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+            StringWriter output = new StringWriter();
+            SizeLimit limit = new SizeLimit(MAX_CLASS_BYTES);
+            boolean compiled = compiler.getTask(
+                            output,
+                            new LimitedFileManager(files, limit),
+                            diagnostics,
+                            options,
+                            null,
+                            sources.entrySet().stream().map(Javac::inMemory).toList())
+                    .call();
+            if (limit.isExceeded()) {
+                throw new ImplementationException(
+                        ImplementationException.Kind.CODE,
+                        "the compiled classes are too large; at most " + (MAX_CLASS_BYTES >> 20) + " MB are allowed");
+            }
+            return new Attempt(compiled, diagnostics.getDiagnostics(), output.toString());
+        }
+    }
+
+    private static JavaFileObject inMemory(Map.Entry<Path, String> source) {
+        return new SimpleJavaFileObject(source.getKey().toUri(), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public String getName() {
+                return source.getKey().toString();
+            }
+
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return source.getValue();
+            }
+        };
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.compat.Releases;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.progress.LastFailure;
+import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.sim.Effect;
+import io.multiraft.grader.sim.Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Saved failures, histories and progress, as each release has written them into the folder {@code .lab}. */
+class EarlierFilesTest {
+    private static final String RELEASES = "io.multiraft.grader.compat.Releases#all";
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void savedFailuresAreReplayed(String release) throws IOException {
+        List<Path> schedules =
+                FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures"));
+        assertThat(schedules).isNotEmpty();
+        for (Path schedule : schedules) {
+            LabCommand replay = LabCommand.run("replay", schedule.toString(), "--impl", "reference");
+            assertThat(replay.exitCode()).as(schedule + replay.err()).isZero();
+        }
+    }
+
+    @Test
+    void faultsOfTheFirstReleaseKeepTheirMeaning() throws IOException {
+        Path file = Files.writeString(folder.resolve("old.schedule.json"), """
+                {"format": 1, "test": "t", "schedule": {"seed": 1, "nodes": 3, "workload": {"insistent": 1}, "faults": [
+                  {"type": "when", "atMicros": 1, "forMicros": 2, "predicate": "voted", "skip": 3, "then":
+                    {"type": "duplicate", "atMicros": 4, "forMicros": 5, "from": ["n1"], "to": ["n2"], "method": "m",
+                     "replies": true, "count": 6, "delayMicros": 7}}]}}
+                """);
+        StoredSchedule stored = StoredSchedule.read(file);
+        Fault duplicate = new Fault(4, 5, new Effect.Delay(List.of("n1"), List.of("n2"), "m", true, 6, 7, true));
+        assertThat(stored.schedule().faults()).containsExactly(new Fault(1, 2, new Effect.When("voted", 3, duplicate)));
+        assertThat(stored.schedule().workload("retryCommands")).isEqualTo(1);
+    }
+
+    @Test
+    void aFailureOfANewerFormatIsRefused() throws IOException {
+        Path file = Files.writeString(folder.resolve("new.schedule.json"), "{\"format\": 2}");
+        LabCommand replay = LabCommand.run("replay", file.toString());
+        assertThat(replay.exitCode()).isEqualTo(2);
+        assertThat(replay.err()).contains("was saved by a newer version").hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void aRecordedHistoryGetsTheSameVerdict(String release) throws IOException {
+        Path run = Releases.unpack(release, "saved", folder).resolve(".lab/live");
+        LabCommand check = LabCommand.run("check", run.toString());
+        assertThat(check.out()).contains("Illegal", "1 of 1 verdicts are as expected");
+        assertThat(check.err()).isEmpty();
+    }
+
+    @Test
+    void progressIsKept() throws IOException {
+        ProgressFile progress = new ProgressFile(Releases.unpack("15bfc1c8", "saved", folder));
+        LastFailure failure = progress.lastFailure().orElseThrow();
+        assertThat(failure.property()).isEqualTo(Property.ELECTION_SAFETY);
+        assertThat(new TestCatalogue().select(List.of(failure.test()))).hasSize(1);
+        assertThat(folder.resolve("saved").resolve(failure.schedule())).exists();
+    }
+}
