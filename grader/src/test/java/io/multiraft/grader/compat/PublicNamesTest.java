@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
+import io.multiraft.config.Config;
+import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.bench.Comparison;
+import io.multiraft.grader.bench.LoadReport;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.cli.AllCommands;
+import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.cluster.ShardedStatusQuery;
+import io.multiraft.grader.cluster.StatusQuery;
+import io.multiraft.grader.live.LiveReport;
+import io.multiraft.grader.live.LiveSchedule;
+import io.multiraft.grader.mutants.MutantReport;
+import io.multiraft.grader.mutants.VariantReport;
+import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.progress.StepProgress;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.host.rpc.StatusServiceGrpc;
+import io.multiraft.kv.rpc.KvServiceGrpc;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Commands, options, exit codes, JSON keys, gRPC services and test names stay. {@code public-names.txt} lists those of
+ * all releases and of today. With {@code -Dpublic=update}, new ones are added to it; none is ever removed.
+ */
+class PublicNamesTest {
+    private static final Path FILE = Releases.HOME.resolve("grader/src/test/releases/public-names.txt");
+    private static final String TEST = "test ";
+
+    private static final TestCatalogue CATALOGUE = new TestCatalogue();
+    private static final SortedSet<String> TODAY = new TreeSet<>();
+    private static final SortedSet<String> PROMISED = new TreeSet<>();
+
+    @BeforeAll
+    static void collectNames() throws Exception {
+        PublicNames names = new PublicNames();
+        names.addCommands(AllCommands.parser());
+        names.addExitCodes(ExitCode.class);
+        names.addJson("grade", GradeReport.class);
+        names.addJson("mutants", MutantReport.class);
+        names.addJson("variants", VariantReport.class);
+        names.addJson("progress", StepProgress.class);
+        names.addJson("class-result", SubmissionResult.class);
+        names.addJson("bench", LoadReport.class);
+        names.addJson("bench-against", Comparison.class);
+        names.addJson("live", LiveReport.class);
+        names.addJson("live-schedule", LiveSchedule.class);
+        names.addJson("group-status", StatusQuery.GroupStatus.class);
+        names.addJson("cluster-status", ShardedStatusQuery.ClusterStatus.class);
+        names.addJson("cluster-file", ClusterFile.class);
+        names.addJson("config", Config.class);
+        for (ServiceDescriptor service : List.of(
+                RaftServiceGrpc.getServiceDescriptor(),
+                StatusServiceGrpc.getServiceDescriptor(),
+                KvServiceGrpc.getServiceDescriptor(),
+                ConfigServiceGrpc.getServiceDescriptor(),
+                ShardKvServiceGrpc.getServiceDescriptor())) {
+            names.addService(((ProtoServiceDescriptorSupplier) service.getSchemaDescriptor()).getServiceDescriptor());
+        }
+        CATALOGUE.all().stream()
+                .filter(test -> !test.hidden())
+                .forEach(test -> names.add("test", test.step(), test.name()));
+        TODAY.addAll(names.lines());
+
+        PROMISED.addAll(Files.readAllLines(FILE));
+        if ("update".equals(System.getProperty("public"))) {
+            PROMISED.addAll(TODAY);
+            Files.writeString(FILE, String.join("\n", PROMISED) + "\n");
+        }
+    }
+
+    @Test
+    void noPublicNameHasDisappeared() {
+        assertThat(PROMISED.stream().filter(line -> !line.startsWith(TEST) && !TODAY.contains(line)))
+                .as("names that must keep working (docs/compatibility.md)")
+                .isEmpty();
+    }
+
+    @Test
+    void eachTestNameOfAReleaseSelectsOneTestOfItsStep() {
+        List<String> tests =
+                PROMISED.stream().filter(line -> line.startsWith(TEST)).toList();
+        assertThat(tests).hasSizeGreaterThan(300);
+        for (String line : tests) {
+            String[] words = line.split(" ", 3);
+            assertThat(CATALOGUE.select(List.of(words[2])))
+                    .as(line)
+                    .extracting(TestCase::step)
+                    .containsExactly(words[1]);
+        }
+    }
+
+    /** Tests are exempt, so that instructors can add their own. */
+    @Test
+    void newNamesAreListed() {
+        assertThat(TODAY.stream().filter(line -> !line.startsWith(TEST) && !PROMISED.contains(line)))
+                .as("new names; to add them to %s, run this test with -Dpublic=update", FILE.getFileName())
+                .isEmpty();
+    }
+}
