@@ -28,5 +28,13 @@
       <groupId>io.multiraft</groupId>
       <artifactId>lab4-shardkv</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.iq80.leveldb</groupId>
+      <artifactId>leveldb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.fusesource.leveldbjni</groupId>
+      <artifactId>leveldbjni-all</artifactId>
+    </dependency>
   </dependencies>
 </project>
