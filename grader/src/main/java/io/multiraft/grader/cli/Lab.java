@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.base.Throwables;
 import io.multiraft.grader.bench.BenchCommand;
 import io.multiraft.grader.classroom.cli.ClassCommand;
 import io.multiraft.grader.cluster.CannotRunException;
@@ -8,10 +9,16 @@ import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.ConfigClientCommand;
 import io.multiraft.grader.cluster.cli.KvCommand;
 import io.multiraft.grader.cluster.cli.ServerCommand;
+import io.multiraft.grader.console.Arguments;
+import io.multiraft.grader.console.Console;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.options.ExitCode;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
@@ -60,9 +67,14 @@ public final class Lab implements Callable<Integer> {
         if (Boolean.getBoolean("lab.endsWithParent")) { // a parent that is killed cannot end its children
             ProcessHandle.current().parent().ifPresent(Lab::endWith);
         }
+        Console.install();
         try {
-            System.exit(run(args));
-        } catch (VirtualMachineError e) { // if it were not caught, the exit code would be that of failed tests
+            System.exit(run(Arguments.restore(args, Lab.class)));
+        } catch (IllegalArgumentException e) {
+            System.err.println("lab: " + e.getMessage());
+            System.exit(ExitCode.CANNOT_START);
+        } catch (VirtualMachineError
+                | AssertionError e) { // if it were not caught, the exit code would be that of failed tests
             System.err.println("lab: internal error: " + e);
             System.exit(ExitCode.INTERNAL_ERROR);
         }
@@ -75,6 +87,8 @@ public final class Lab implements Callable<Integer> {
     /** Runs the command and returns its exit code. */
     static int run(String... args) {
         CommandLine commandLine = args.length == 0 ? commandLine() : commandLineFor(args[0]);
+        commandLine.setOut(Console.writer(System.out)).setErr(Console.writer(System.err));
+        commandLine.setExpandAtFiles(args.length == 0 || !args[0].equals("kv")); // a key or value may begin with @
         commandLine.setExecutionExceptionHandler((exception, command, result) -> reportFailure(exception, command));
         commandLine.setParameterExceptionHandler((exception, arguments) -> reportWrongUsage(exception));
         return commandLine.execute(args);
@@ -131,6 +145,19 @@ public final class Lab implements Callable<Integer> {
                 || (exception instanceof IllegalArgumentException && isThrownByLab(exception))) {
             command.getErr().println("lab: " + exception.getMessage());
             return ExitCode.CANNOT_START;
+        } else if (exception instanceof InvalidPathException invalid) {
+            command.getErr()
+                    .println("lab: " + invalid.getInput() + " cannot be the name of a file on this system ("
+                            + invalid.getReason() + "); use another name");
+            return ExitCode.CANNOT_START;
+        } else if (Throwables.getRootCause(exception) instanceof FileSystemException problem
+                && (problem instanceof AccessDeniedException || problem.getReason() != null)) {
+            command.getErr()
+                    .println("lab: cannot use " + problem.getFile() + " ("
+                            + Objects.toString(problem.getReason(), "access is denied")
+                                    .strip()
+                            + "); check the permissions and the free space, and that no other program has it open");
+            return ExitCode.INTERNAL_ERROR;
         }
         command.getErr().println("lab: internal error: " + exception);
         exception.printStackTrace(command.getErr());

@@ -15,7 +15,10 @@ public final class Main {
         try {
             Lab.main(args);
         } catch (LinkageError e) {
-            System.err.println("lab: a file of the grader is missing or damaged (" + e + "): get the repository again");
+            System.err.println(
+                    e instanceof ExceptionInInitializerError
+                            ? "lab: internal error: " + e.getCause()
+                            : "lab: a file of the grader is missing or damaged (" + e + "): get the repository again");
             System.exit(ExitCode.INTERNAL_ERROR);
         }
     }

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.base.Strings;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.console.Console;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
-import picocli.CommandLine;
 
 /** Shows the progress of a grading in one line of a terminal. Prints nothing if the output is not a terminal. */
 final class ProgressLine implements Grading.Progress {
@@ -18,10 +19,10 @@ final class ProgressLine implements Grading.Progress {
     private static final int MAX_TITLE_LENGTH = 40;
 
     private final PrintWriter out;
-    private final boolean isTerminal = CommandLine.Help.Ansi.AUTO.enabled();
+    private final boolean isTerminal = Console.isTerminal();
     private final Set<TestCase> failed = new LinkedHashSet<>();
     private long lastUpdateNanos = System.nanoTime();
-    private boolean isShown;
+    private int shownLength;
 
     ProgressLine(PrintWriter out) {
         this.out = out;
@@ -34,10 +35,14 @@ final class ProgressLine implements Grading.Progress {
             return;
         }
         lastUpdateNanos = now;
-        out.print(String.format(
-                Locale.ROOT, "\r\u001b[K%d of %d runs, %,d events%s", completed, total, events, failureSummary()));
+        show(String.format(Locale.ROOT, "%d of %d runs, %,d events%s", completed, total, events, failureSummary()));
+    }
+
+    /** Overwrites the line with spaces, because not every terminal understands the escape code that clears it. */
+    private void show(String line) {
+        out.print("\r" + Strings.padEnd(line, shownLength, ' ') + (line.isEmpty() ? "\r" : ""));
         out.flush();
-        isShown = true;
+        shownLength = line.length();
     }
 
     @Override
@@ -60,9 +65,8 @@ final class ProgressLine implements Grading.Progress {
 
     /** Clears the line. */
     void clear() {
-        if (isShown) {
-            out.print("\r\u001b[K");
-            out.flush();
+        if (shownLength > 0) {
+            show("");
         }
     }
 }

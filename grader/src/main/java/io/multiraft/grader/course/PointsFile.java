@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +47,15 @@ public final class PointsFile {
             return Map.of();
         }
         Properties properties = new Properties();
-        try (Reader text = Files.newBufferedReader(file)) {
+        try (Reader text = new StringReader(TextFile.read(file).replaceAll("[\\h&&[^\\t]]", " "))) {
             properties.load(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Map<String, String> sorted = new TreeMap<>();
-        properties.stringPropertyNames().forEach(name -> sorted.put(name, properties.getProperty(name)));
+        properties
+                .stringPropertyNames()
+                .forEach(name -> sorted.put(name, properties.getProperty(name).strip()));
         return sorted;
     }
 

@@ -2,13 +2,18 @@
 package io.multiraft.grader.files;
 
 import com.google.common.io.Resources;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +21,9 @@ import java.util.stream.Stream;
  * cannot go on.
  */
 public final class FileAccess {
+    private static final int MAX_ATTEMPTS = 40;
+    private static final int RETRY_MILLIS = 50;
+
     private FileAccess() {}
 
     /** The content of a file that a program has written in UTF-8. For the files of people, see {@link TextFile}. */
@@ -70,6 +78,32 @@ public final class FileAccess {
     /** Writes all {@code files}, whose keys are their paths in {@code folder}. */
     public static void writeAll(Path folder, Map<String, byte[]> files) {
         files.forEach((name, content) -> write(folder.resolve(name), content));
+    }
+
+    /** Renames a file or folder atomically. An existing file {@code target} is replaced. */
+    public static void move(Path source, Path target) throws IOException {
+        retryWhileInUse(() -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    /** An operation on files. */
+    interface Operation {
+        void run() throws IOException;
+    }
+
+    /**
+     * Windows neither renames nor deletes a file that is open. A virus scanner, another command or a process that is
+     * just ending holds one only for a moment.
+     */
+    static void retryWhileInUse(Operation operation) throws IOException {
+        for (int attempt = 1; File.separatorChar == '\\' && attempt < MAX_ATTEMPTS; attempt++) {
+            try {
+                operation.run();
+                return;
+            } catch (FileSystemException e) {
+                Uninterruptibles.sleepUninterruptibly(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+        operation.run();
     }
 
     private static void write(Path file, byte[] content) {

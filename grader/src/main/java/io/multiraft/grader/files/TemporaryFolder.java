@@ -3,6 +3,7 @@ package io.multiraft.grader.files;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,10 +27,17 @@ public final class TemporaryFolder implements AutoCloseable {
         return path;
     }
 
+    private void delete() throws IOException {
+        if (File.separatorChar == '\\') { // Windows does not delete a file that is read-only, as those of Git are
+            FileAccess.filesIn(path).forEach(file -> file.toFile().setWritable(true));
+        }
+        MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+
     @Override
     public void close() {
         try {
-            MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+            FileAccess.retryWhileInUse(this::delete);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

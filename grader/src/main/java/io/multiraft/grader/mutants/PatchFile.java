@@ -4,8 +4,7 @@ package io.multiraft.grader.mutants;
 import com.github.difflib.unifieddiff.UnifiedDiff;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import io.multiraft.grader.check.Property;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.multiraft.grader.files.TextFile;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -48,8 +47,8 @@ public record PatchFile(
     public static PatchFile read(Path file, Kind kind) throws BadPatchException {
         List<String> lines;
         try {
-            lines = Files.readAllLines(file);
-        } catch (IOException e) {
+            lines = TextFile.read(file).lines().toList();
+        } catch (TextFile.UnreadableException e) {
             throw new BadPatchException("cannot be read as text: " + e.getMessage());
         }
         int diffStart = UnifiedDiffParser.diffStart(lines);

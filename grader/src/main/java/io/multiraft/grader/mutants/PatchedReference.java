@@ -4,6 +4,7 @@ package io.multiraft.grader.mutants;
 import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
@@ -92,7 +93,7 @@ final class PatchedReference {
     /** The patched sources of a package, by their paths relative to the source folder. */
     private static Map<String, String> sources(SourceTree original, Map<Path, String> changed) {
         Map<Path, String> files = new HashMap<>();
-        original.files().forEach(file -> files.put(file, FileAccess.read(file)));
+        original.files().forEach(file -> files.put(file, TextFile.read(file)));
         changed.forEach((file, text) -> {
             if (file.startsWith(original.folder())) {
                 files.put(file, text);
@@ -123,7 +124,7 @@ final class PatchedReference {
                 if (files.containsKey(file)) {
                     continue;
                 }
-                String text = FileAccess.read(file);
+                String text = TextFile.read(file);
                 if (use.matcher(text).find()) {
                     files.put(file, text);
                     unvisited.add(file);
@@ -169,7 +170,7 @@ final class PatchedReference {
                 throw new BadPatchException(
                         "changes " + nameOf(change) + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
-            String before = isNewFile ? "" : FileAccess.read(file);
+            String before = isNewFile ? "" : TextFile.read(file);
             String after = apply(change, before);
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + nameOf(change));

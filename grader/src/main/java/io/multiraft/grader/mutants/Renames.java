@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.multiraft.grader.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,12 +50,7 @@ public final class Renames {
      */
     public static Renames read(Path file) {
         Renames table = new Renames();
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file, e);
-        }
+        List<String> lines = TextFile.read(file).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceAll("#.*", "").strip();
             if (!line.isEmpty()) {

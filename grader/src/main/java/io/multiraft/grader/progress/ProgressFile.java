@@ -4,6 +4,7 @@ package io.multiraft.grader.progress;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +167,7 @@ public final class ProgressFile {
                 file.resolveSibling("progress-" + ProcessHandle.current().pid() + ".json");
         Json.write(temporary, newContent);
         try {
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            FileAccess.move(temporary, file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -28,10 +28,7 @@ final class GitHistory {
             return;
         }
         try {
-            Process git = new ProcessBuilder(
-                            "git", "-C", folder.toString(), "cat-file", "--batch-all-objects", "--batch", "--buffer")
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            Process git = startGit();
             git.getOutputStream().close();
             try (InputStream objects = new BufferedInputStream(git.getInputStream())) {
                 visitObjects(objects, visitor);
@@ -44,6 +41,18 @@ final class GitHistory {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
+        }
+    }
+
+    private Process startGit() {
+        try {
+            return new ProcessBuilder(
+                            "git", "-C", folder.toString(), "cat-file", "--batch-all-objects", "--batch", "--buffer")
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "needs Git to read the history of " + folder + ": install it or put git on the PATH", e);
         }
     }
 

@@ -2,7 +2,8 @@
 package io.multiraft.grader.publish;
 
 import io.multiraft.grader.files.FileAccess;
-import java.nio.charset.StandardCharsets;
+import io.multiraft.grader.files.SolutionFiles;
+import io.multiraft.grader.files.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,10 @@ public final class GivenFiles {
     /** Finds the given code in {@code files}, which maps the paths in a student's repository to file contents. */
     GivenFiles(SortedMap<String, byte[]> files) {
         files.forEach((name, content) -> {
-            if (isGivenSource(name) || name.endsWith("pom.xml") || name.equals("lab") || name.endsWith(".jar")) {
+            if (isGivenSource(name)
+                    || name.endsWith("pom.xml")
+                    || name.matches("lab(\\.cmd)?")
+                    || name.endsWith(".jar")) {
                 this.files.put(name, content);
             }
         });
@@ -38,7 +42,7 @@ public final class GivenFiles {
      * change.
      */
     public static boolean isGivenSource(String name) {
-        return SOURCE.matcher(name).matches();
+        return SOURCE.matcher(name).matches() && !SolutionFiles.isLeftover(name);
     }
 
     /** The given source files of a module, as paths in the repository {@code home}. */
@@ -100,7 +104,7 @@ public final class GivenFiles {
     }
 
     /**
-     * Whether two versions of a file have the same meaning. Git may change the line ends, and jars with the same
+     * Whether two versions of a file have the same meaning. Git and editors may change the line ends and the encoding, and jars with the same
      * entries can have different bytes.
      */
     static boolean isUnchanged(String name, byte[] expected, byte[] actual) {
@@ -113,7 +117,8 @@ public final class GivenFiles {
     }
 
     private static List<String> lines(byte[] text) {
-        return new String(text, StandardCharsets.UTF_8)
+        return TextFile.decode(text)
+                .text()
                 .stripTrailing()
                 .lines()
                 .map(String::stripTrailing)

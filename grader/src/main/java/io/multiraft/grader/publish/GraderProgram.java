@@ -8,10 +8,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
@@ -23,7 +25,7 @@ import java.util.jar.Manifest;
  * process, so that students get exactly the grader that their instructor uses.
  */
 final class GraderProgram {
-    private static final String MAIN_CLASS = "io.multiraft.grader.cli.Lab";
+    private static final String MAIN_CLASS = "io.multiraft.grader.cli.Main";
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String OWN_CODE = "io/multiraft/";
 
@@ -45,7 +47,7 @@ final class GraderProgram {
                 grader = forStudents(content);
             } else if (content.containsPrefix(OWN_CODE)) {
                 files.put("lib/" + nameOf(element), forStudents(content).toBytes());
-            } else if (Files.isRegularFile(element)) {
+            } else if (Files.isRegularFile(element) && !onlyRefersToGrader(element)) {
                 files.put("lib/" + nameOf(element), FileAccess.readBytes(element));
             }
         }
@@ -62,15 +64,25 @@ final class GraderProgram {
 
     /** The jars and folders of the class path, without the tests of this project. */
     private static List<Path> classPath() {
-        List<Path> elements = new ArrayList<>();
+        Set<Path> elements = new LinkedHashSet<>();
         for (String name : Splitter.on(File.pathSeparatorChar).split(System.getProperty("java.class.path"))) {
             Path element = Path.of(name).toAbsolutePath().normalize();
             if (Files.exists(element) && !element.endsWith("test-classes")) {
-                elements.add(element);
-                elements.addAll(librariesOf(element));
+                addWithLibraries(element, elements);
             }
         }
-        return elements;
+        return List.copyOf(elements);
+    }
+
+    private static void addWithLibraries(Path element, Set<Path> elements) {
+        if (elements.add(element)) {
+            librariesOf(element).forEach(library -> addWithLibraries(library, elements));
+        }
+    }
+
+    /** On Windows, the launcher may start a temporary jar that has nothing but a manifest. */
+    private static boolean onlyRefersToGrader(Path jar) {
+        return librariesOf(jar).contains(LayerCompiler.locationOf(GraderProgram.class));
     }
 
     /** The jars that the manifest of a jar adds to the class path. */
@@ -86,7 +98,8 @@ final class GraderProgram {
                     ? List.of()
                     : Splitter.on(' ')
                             .splitToStream(names)
-                            .map(element::resolveSibling)
+                            .map(name ->
+                                    name.startsWith("file:") ? Path.of(URI.create(name)) : element.resolveSibling(name))
                             .filter(Files::isRegularFile)
                             .toList();
         } catch (IOException e) {

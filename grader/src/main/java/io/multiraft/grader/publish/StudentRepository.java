@@ -4,6 +4,8 @@ package io.multiraft.grader.publish;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.SolutionFiles;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.charset.StandardCharsets;
@@ -23,9 +25,14 @@ import java.util.stream.Collectors;
 public final class StudentRepository {
     private static final String LAUNCHER = "lab";
     private static final List<String> UNCHANGED_FILES =
-            List.of("LICENSE", ".editorconfig", LAUNCHER, ".vscode/launch.json");
-    private static final List<String> PAGES =
-            List.of("docs/simulation.md", "docs/glossary.md", "docs/grader.md", "docs/running.md", "docs/live.md");
+            List.of("LICENSE", ".editorconfig", ".gitattributes", LAUNCHER, ".vscode/launch.json");
+    private static final List<String> PAGES = List.of(
+            "docs/simulation.md",
+            "docs/glossary.md",
+            "docs/grader.md",
+            "docs/computers.md",
+            "docs/running.md",
+            "docs/live.md");
 
     /** Only for students who do lab 4: the walk-through needs the complete system. */
     private static final String WALKTHROUGH = "docs/walkthrough.md";
@@ -46,11 +53,11 @@ public final class StudentRepository {
     public StudentRepository(Path home, List<String> labs) {
         this.home = home;
         this.labs = labs;
+        GraderProgram.files().forEach((name, content) -> files.put("grader/" + name, content));
         addCode();
         addToolFiles();
         addDocuments();
         addPoints();
-        GraderProgram.files().forEach((name, content) -> files.put("grader/" + name, content));
     }
 
     /** All files by their path in the repository. */
@@ -70,11 +77,21 @@ public final class StudentRepository {
         for (String lab : labs) {
             Skeleton skeleton = Skeleton.of(home, lab);
             String module = skeleton.module() + "/";
-            copy(module + "pom.xml", text -> text);
+            copy(module + "pom.xml", text -> StudentPom.withGeneratedClasses(text, jarsUpTo(lab)));
             GivenFiles.sources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
             skeleton.files().forEach((name, text) -> add(module + name, text));
         }
-        copy("pom.xml", text -> withoutOtherModules(StudentText.withoutOmittedParts(text)));
+        copy(
+                "pom.xml",
+                text -> StudentPom.withoutUnusedPlugins(withoutOtherModules(StudentText.withoutOmittedParts(text))));
+    }
+
+    /** The names of the jars with the given code of {@code lab} and of the labs before it. */
+    private List<String> jarsUpTo(String lab) {
+        return files.keySet().stream()
+                .filter(name -> name.matches("grader/lib/lab[1-" + lab.substring("lab".length()) + "]-.*"))
+                .map(name -> name.substring("grader/lib/".length()))
+                .toList();
     }
 
     private String withoutOtherModules(String pom) {
@@ -85,10 +102,12 @@ public final class StudentRepository {
 
     private void addToolFiles() {
         UNCHANGED_FILES.forEach(file -> copy(file, text -> text));
+        copy("lab.cmd", text -> text.replace("\n", "\r\n"));
         copy(".gitignore", text -> text + NEVER_IGNORED);
         copy(".vscode/tasks.json", this::withoutOtherSteps);
         for (Path file : FileAccess.filesIn(home.resolve(".run"))) {
-            if (isForStudents(file.getFileName().toString())) {
+            if (isForStudents(file.getFileName().toString())
+                    && !SolutionFiles.isLeftover(file.getFileName().toString())) {
                 copy(".run/" + file.getFileName(), text -> text);
             }
         }
@@ -172,6 +191,6 @@ public final class StudentRepository {
     }
 
     private String read(String name) {
-        return FileAccess.read(home.resolve(name));
+        return TextFile.read(home.resolve(name));
     }
 }

@@ -3,7 +3,9 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.console.Console;
 import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
@@ -269,12 +271,15 @@ final class FailureReporter {
      * The name of a folder as one argument for a shell. The name needs quoting because a student may have chosen it.
      */
     private static String quoted(String folder) {
-        return folder.matches("[\\p{L}\\p{N}_./-]+")
-                ? folder
-                : "'" + UntrustedText.printable(folder).replace("'", "'\\''") + "'";
+        if (folder.matches("[\\p{L}\\p{N}_./-]+")) {
+            return folder;
+        } else if (Console.IS_WINDOWS) { // cmd.exe knows only double quotes, in which both shells expand variables
+            return '"' + UntrustedText.printable(folder).replaceAll("[%$`\"“”„]", "?") + '"';
+        }
+        return "'" + UntrustedText.printable(folder).replace("'", "'\\''") + "'";
     }
 
     private String relativePath(Path file) {
-        return home.relativize(file).toString();
+        return FileAccess.relativePath(home, file);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.launcher.JavaOptions;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.Optional;
 
 /** Composes the command lines with which the grader starts its own classes in other processes. */
 public final class JavaCommand {
-    private static final int FIRST_JAVA_THAT_WARNS_OF_UNSAFE = 24;
+    private static final int FIRST_JAVA_THAT_WARNS_OF_NATIVE_CODE = 24;
 
     private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
     private static final String HUGE_PAGES_OPTION = "-XX:+UseTransparentHugePages";
@@ -24,10 +25,13 @@ public final class JavaCommand {
      * @param options options of the JVM; later ones override earlier ones
      */
     public static List<String> of(List<String> options, String mainClass) {
-        List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC"));
+        List<String> command = new ArrayList<>(List.of(executable(), "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(JavaOptions.inherited()::contains)
+                .forEach(command::add);
         command.addAll(inheritedOptions());
-        if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_UNSAFE) {
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
+        if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_NATIVE_CODE) {
+            command.add("--enable-native-access=ALL-UNNAMED"); // the manifest of the jar says so only for java -jar
         }
         command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
@@ -49,6 +53,7 @@ public final class JavaCommand {
      */
     static List<String> inheritedOptions() {
         List<String> options = new ArrayList<>(List.of("-Xlog:disable"));
+        options.addAll(JavaOptions.portable());
         options.add("-XX:-OmitStackTraceInFastThrow"); // the stack trace decides whose fault an exception is
         archive().ifPresent(file -> options.add(ARCHIVE_OPTION + file));
         if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES_OPTION)) {
@@ -59,6 +64,6 @@ public final class JavaCommand {
 
     /** The program {@code java} that runs this process. */
     public static String executable() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return JavaOptions.executable();
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
@@ -52,6 +53,6 @@ public final class Json {
      * @throws UncheckedIOException if the file cannot be read or its content is not a {@code type} in JSON
      */
     public static <T> T read(Path file, Class<T> type) {
-        return parse(FileAccess.read(file), type);
+        return parse(TextFile.decode(FileAccess.readBytes(file)).text(), type);
     }
 }

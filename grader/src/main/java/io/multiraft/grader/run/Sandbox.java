@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.grader.console.Console;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +97,9 @@ public final class Sandbox {
     }
 
     private static Optional<String> reasonNotWorking() {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return Optional.of("the sandbox needs Linux, and does not work on " + System.getProperty("os.name"));
+        }
         List<String> command = new ArrayList<>(bubblewrapCommand(List.of(), List.of()));
         command.add("true");
         try {
@@ -193,7 +197,7 @@ public final class Sandbox {
                             .toList(),
                     sandboxOptions));
         }
-        if (Files.isExecutable(Path.of("/bin/sh"))) {
+        if (!Console.IS_WINDOWS && Files.isExecutable(Path.of("/bin/sh"))) {
             command.addAll(List.of("/bin/sh", "-c", limits, "sh"));
         }
         command.add(JavaCommand.executable());
@@ -206,7 +210,7 @@ public final class Sandbox {
                         classPath.stream().map(Path::toString).toList())));
         command.addAll(program);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().clear();
+        builder.environment().keySet().removeIf(name -> !(Console.IS_WINDOWS && name.matches("(?i)SystemRoot|TE?MP")));
         builder.environment().put("LC_ALL", "C.UTF-8"); // otherwise Java cannot open files with non-ASCII names
         return start(builder);
     }

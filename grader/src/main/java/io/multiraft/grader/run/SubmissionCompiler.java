@@ -8,12 +8,12 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compiles sources that are not trusted. The compiler runs in a separate process with limited time and memory. */
@@ -33,15 +33,15 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
      * Entry point of the child process. If the sources do not compile, it prints the errors. Otherwise it prints
      * nothing.
      *
-     * @param args five arguments: the name of the {@link SourceTree}, its root folder, its package, the target folder
-     *     and the class path
+     * @param args the package of the {@link SourceTree}, its root folder, the target folder and the elements of the
+     *     class path; the paths are URIs, because {@code java.exe} does not pass on all characters
      */
     public static void main(String[] args) throws IOException {
-        SourceTree tree = new SourceTree(args[0], Path.of(args[1]), args[2]);
-        List<Path> classPath =
-                Stream.of(args[4].split(File.pathSeparator)).map(Path::of).toList();
+        List<Path> paths =
+                Stream.of(args).skip(1).map(URI::create).map(Path::of).toList();
+        SourceTree tree = new SourceTree("submission", paths.get(0), args[0]);
         try {
-            LayerCompiler.compileInThisProcess(tree, classPath, Path.of(args[3]));
+            LayerCompiler.compileInThisProcess(tree, paths.subList(2, paths.size()), paths.get(1));
         } catch (ImplementationException e) {
             new PrintStream(System.out, true, StandardCharsets.UTF_8).print(e.getMessage());
             System.exit(1);
@@ -50,20 +50,21 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
 
     @Override
     public void compile(SourceTree tree, List<Path> classPath, Path target) throws IOException {
-        List<String> mainClassAndArguments = List.of(
-                SubmissionCompiler.class.getName(),
-                tree.name(),
-                tree.root().toAbsolutePath().toString(),
-                tree.packageName(),
-                target.toAbsolutePath().toString(),
-                classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        List<String> mainClassAndArguments = Stream.concat(
+                        Stream.of(SubmissionCompiler.class.getName(), tree.packageName()),
+                        Stream.concat(Stream.of(tree.root(), target), classPath.stream())
+                                .map(path -> path.toUri().toASCIIString()))
+                .toList();
         Process process = sandbox.startCompiler(
                 JVM_OPTIONS, mainClassAndArguments, tree.folder().toAbsolutePath(), target.toAbsolutePath());
         process.getOutputStream().close();
         CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
         String errors = new String(process.getInputStream().readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
         process.getInputStream().transferTo(OutputStream.nullOutputStream()); // a full pipe would block the compiler
-        if (exitCode(process) != 0) {
+        if (errors.startsWith("Error occurred during initialization of VM")) {
+            throw new IOException("Java cannot start: "
+                    + String.join(": ", errors.strip().lines().limit(2).toList()));
+        } else if (exitCode(process) != 0) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
                     errors.isEmpty()

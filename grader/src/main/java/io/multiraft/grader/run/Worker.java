@@ -86,6 +86,7 @@ public final class Worker {
         System.setOut(output);
         System.setErr(output);
         String nonce = requests.readLine();
+        replies.println(nonce); // tells the parent that Java has started
         ExecutorService threads = Executors.newFixedThreadPool(Integer.parseInt(args[0]));
         ExitReporter exitReporter =
                 new ExitReporter((request, message) -> new Worker(replies, nonce).reply(request, crashed(message)));

@@ -122,6 +122,9 @@ public final class WorkerPool implements Workers {
             RunOutcome outcome = process.execute(request).orElse(null);
             if (outcome != null && process.isAlive()) {
                 return outcome;
+            } else if (outcome == null && process.startFailure().isPresent()) {
+                return new RunOutcome.GraderError(
+                        RunTotals.NONE, process.startFailure().orElseThrow());
             }
             crashes.incrementAndGet();
             return outcome != null

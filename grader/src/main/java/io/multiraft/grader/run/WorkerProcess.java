@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Ascii;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -18,12 +20,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The parent's handle to a child process that runs a {@link Worker}. */
 final class WorkerProcess implements AutoCloseable {
+    private static final int MAX_START_MESSAGE_LENGTH = 200;
+
     private final Process process;
     private final BufferedWriter requests;
     private final String nonce;
+    private final Thread reader;
     private final Map<Long, CompletableFuture<Optional<RunOutcome>>> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
     private volatile boolean ended;
+    private volatile boolean hasStarted;
+
+    /** The beginning of what Java has printed before the worker started. */
+    private volatile String startMessage = "";
 
     WorkerProcess(int threads, List<String> options) {
         byte[] secret = new byte[16];
@@ -38,7 +47,7 @@ final class WorkerProcess implements AutoCloseable {
         }
         requests = process.outputWriter(StandardCharsets.UTF_8);
         send(nonce);
-        Thread reader = new Thread(this::readReplies, "worker replies");
+        reader = new Thread(this::readReplies, "worker replies");
         reader.setDaemon(true);
         reader.start();
     }
@@ -84,8 +93,12 @@ final class WorkerProcess implements AutoCloseable {
     private void readReplies() {
         try (BufferedReader replies = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = replies.readLine(); line != null; line = replies.readLine()) {
-                if (line.startsWith(nonce)) {
+                if (line.equals(nonce)) {
+                    hasStarted = true;
+                } else if (line.startsWith(nonce)) {
                     completeRequest(line.substring(nonce.length() + 1));
+                } else if (!hasStarted) {
+                    startMessage = Ascii.truncate(startMessage + ": " + line, MAX_START_MESSAGE_LENGTH, "");
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -104,6 +117,14 @@ final class WorkerProcess implements AutoCloseable {
         if (pendingReply != null) {
             pendingReply.complete(Optional.of(outcome));
         }
+    }
+
+    /** Why the process has ended before it could run any code; empty if it got further. Waits until it has ended. */
+    Optional<String> startFailure() {
+        Uninterruptibles.joinUninterruptibly(reader);
+        return hasStarted
+                ? Optional.empty()
+                : Optional.of("Java cannot start the process for the tests" + startMessage);
     }
 
     boolean isAlive() {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.skeleton;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +76,7 @@ public record Skeleton(String module, Map<String, String> files) {
     }
 
     private static ReferenceFile referenceFile(Path home, Path file) {
-        String source = FileAccess.read(file);
+        String source = TextFile.read(file);
         return new ReferenceFile(FileAccess.relativePath(home, file), source, StepRegions.studentLineNumbers(source));
     }
 
@@ -100,7 +101,7 @@ public record Skeleton(String module, Map<String, String> files) {
 
     private static String skeletonText(SourceTree reference, Path file, String lastStep, String packageName) {
         String name = reference.root().relativize(file).toString();
-        String source = FileAccess.read(file).replace(reference.packageName(), packageName);
+        String source = TextFile.read(file).replace(reference.packageName(), packageName);
         return SourceCleanup.cleanUp(StepRegions.strip(name, source, step -> step.compareTo(lastStep) > 0));
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.skeleton;
 
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ public final class SkeletonFolder {
         List<String> modified = new ArrayList<>();
         skeleton.files().forEach((name, text) -> {
             Path file = module.resolve(name);
-            String currentHash = Files.exists(file) ? sha256(FileAccess.read(file)) : null;
+            String currentHash = Files.exists(file) ? sha256(textOf(file)) : null;
             if (currentHash != null
                     && !currentHash.equals(sha256(text))
                     && !currentHash.equals(writtenHashes.get(name))) {
@@ -64,7 +65,7 @@ public final class SkeletonFolder {
             Path file = module.resolve(name);
             if (!skeleton.files().containsKey(name)
                     && Files.exists(file)
-                    && sha256(FileAccess.read(file)).equals(hash)) {
+                    && sha256(textOf(file)).equals(hash)) {
                 try {
                     Files.delete(file);
                 } catch (IOException e) {
@@ -82,7 +83,7 @@ public final class SkeletonFolder {
     private static Map<String, String> readHashes(Path file) {
         Map<String, String> hashes = new TreeMap<>();
         if (Files.exists(file)) {
-            FileAccess.read(file)
+            textOf(file)
                     .lines()
                     .map(line -> line.split(" {2}", 2))
                     .filter(parts -> parts.length == 2)
@@ -91,6 +92,11 @@ public final class SkeletonFolder {
                     });
         }
         return hashes;
+    }
+
+    /** A file that was only saved with other line ends or in another encoding does not count as edited. */
+    private static String textOf(Path file) {
+        return TextFile.decode(FileAccess.readBytes(file)).text();
     }
 
     private static String sha256(String text) {

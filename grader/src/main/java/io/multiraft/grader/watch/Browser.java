@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import io.multiraft.grader.console.Console;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -16,13 +19,17 @@ public final class Browser {
 
     /** Opens the page at {@code address}. Returns false if this is impossible on this computer. */
     public static boolean open(String address) {
-        return OPENERS.stream().anyMatch(opener -> open(opener, address));
+        if (Console.IS_WINDOWS) { // Windows does not decode all characters in the address of a file
+            String file = Path.of(URI.create(address)).toString();
+            return open(List.of("rundll32", "url.dll,FileProtocolHandler", file));
+        }
+        return OPENERS.stream().anyMatch(opener -> open(List.of(opener, address)));
     }
 
-    /** Opens the page with {@code opener}. Returns false if this program does not exist or reports a failure. */
-    private static boolean open(String opener, String address) {
+    /** Runs {@code command}. Returns false if its program does not exist or reports a failure. */
+    private static boolean open(List<String> command) {
         try {
-            Process process = new ProcessBuilder(opener, address)
+            Process process = new ProcessBuilder(command)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

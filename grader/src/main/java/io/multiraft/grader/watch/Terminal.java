@@ -1,79 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import io.multiraft.grader.console.Console;
+import io.multiraft.grader.console.WindowsConsole;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The terminal in which the program runs. It shows one screen and returns each key without waiting for the end of a
- * line. The command {@code stty}, which every Unix system has, changes the settings of the terminal.
- */
-final class Terminal implements AutoCloseable {
-    private static final String ENTER_SCREEN = "\u001b[?1049h\u001b[?25l"; // alternate screen, hidden cursor
-    private static final String LEAVE_SCREEN = "\u001b[?25h\u001b[?1049l";
-
-    private final String settingsBefore;
-    private final PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-    private final Thread restoreAtExit = new Thread(this::restore, "restore terminal");
+/** The terminal in which the program runs. It shows one screen at a time. */
+interface Terminal extends AutoCloseable {
+    /** The width of a terminal that does not tell its own. */
+    int USUAL_COLUMNS = 80;
 
     /**
      * Prepares the terminal; {@link #close} restores it, and so does the end of the process.
      *
      * @throws IllegalArgumentException if standard input is not a terminal
      */
-    Terminal() {
-        settingsBefore = stty("-g");
-        Runtime.getRuntime().addShutdownHook(restoreAtExit);
-        stty("-icanon", "-echo", "min", "1");
-        print(ENTER_SCREEN);
+    static Terminal open() {
+        Terminal terminal = Console.IS_WINDOWS ? onWindows() : UnixTerminal.open();
+        Runtime.getRuntime().addShutdownHook(new Thread(terminal::close, "restore terminal"));
+        return terminal;
     }
 
-    private static IllegalArgumentException notATerminal() {
-        return new IllegalArgumentException("watch needs a terminal; use ./lab grade in scripts");
-    }
-
-    private static String stty(String... arguments) {
-        List<String> command = new ArrayList<>(List.of("stty"));
-        command.addAll(List.of(arguments));
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (process.waitFor() != 0) {
-                throw notATerminal();
-            }
-            return output;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private void print(String text) {
-        out.print(text);
-        out.flush();
-    }
-
-    /** Number of columns of the terminal; 80 if it is unknown. The user can resize the terminal at any time. */
-    int columns() {
-        String[] rowsAndColumns = stty("size").split(" ", 2);
-        int columns = rowsAndColumns.length == 2 ? Integer.parseInt(rowsAndColumns[1]) : 0;
-        return columns == 0 ? 80 : columns;
-    }
-
-    /** Replaces the content of the screen. */
-    void show(List<String> lines) {
-        StringBuilder screen = new StringBuilder("\u001b[H");
-        lines.forEach(line -> screen.append(line).append("\u001b[K\n"));
-        print(screen.append("\u001b[J").toString());
+    /** Some terminals, such as that of Git Bash, look like pipes to a program. */
+    private static Terminal onWindows() {
+        return WindowsConsole.input()
+                .flatMap(input -> WindowsConsole.output().<Terminal>map(output -> new WindowsTerminal(input, output)))
+                .orElseGet(() -> new PlainTerminal(System.out));
     }
 
     /** Waits for a key and returns it; -1 at the end of the input. */
@@ -85,14 +38,13 @@ final class Terminal implements AutoCloseable {
         }
     }
 
-    private void restore() {
-        print(LEAVE_SCREEN);
-        stty(settingsBefore);
-    }
+    /** Number of columns of the terminal. The user can resize it at any time. */
+    int columns();
 
+    /** Replaces the content of the screen. */
+    void show(List<String> lines);
+
+    /** Restores the terminal. May be called again, from any thread. */
     @Override
-    public void close() {
-        Runtime.getRuntime().removeShutdownHook(restoreAtExit);
-        restore();
-    }
+    void close();
 }

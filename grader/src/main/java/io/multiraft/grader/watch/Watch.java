@@ -43,7 +43,7 @@ public final class Watch {
 
     /** Runs until the user quits. */
     public void run() {
-        try (Terminal terminal = new Terminal();
+        try (Terminal terminal = Terminal.open();
                 workers) {
             startReadingKeys();
             sourcesHash = ProgressFile.sourceHash(home, step.lab());
@@ -60,7 +60,7 @@ public final class Watch {
         Thread keys = new Thread(
                 () -> {
                     for (int key = Terminal.readKey(); key >= 0; key = Terminal.readKey()) {
-                        char pressed = (char) key;
+                        char pressed = Character.toLowerCase((char) key);
                         events.add(() -> handleKey(pressed));
                     }
                     events.add(() -> quit = true);

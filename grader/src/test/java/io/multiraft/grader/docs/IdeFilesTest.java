@@ -34,21 +34,22 @@ class IdeFilesTest {
                 .toList();
     }
 
+    /** A line for the terminal of the IDE, so that it also works in PowerShell, where there is no {@code /bin/sh}. */
     private static String runConfiguration(IdeCommand command) {
         return """
                 <component name="ProjectRunConfigurationManager">
                   <configuration default="false" name="%s" type="ShConfigurationType">
-                    <option name="SCRIPT_TEXT" value="" />
+                    <option name="SCRIPT_TEXT" value="./lab %s" />
                     <option name="INDEPENDENT_SCRIPT_PATH" value="true" />
-                    <option name="SCRIPT_PATH" value="$PROJECT_DIR$/lab" />
-                    <option name="SCRIPT_OPTIONS" value="%s" />
+                    <option name="SCRIPT_PATH" value="" />
+                    <option name="SCRIPT_OPTIONS" value="" />
                     <option name="INDEPENDENT_SCRIPT_WORKING_DIRECTORY" value="true" />
                     <option name="SCRIPT_WORKING_DIRECTORY" value="$PROJECT_DIR$" />
                     <option name="INDEPENDENT_INTERPRETER_PATH" value="true" />
-                    <option name="INTERPRETER_PATH" value="/bin/sh" />
+                    <option name="INTERPRETER_PATH" value="" />
                     <option name="INTERPRETER_OPTIONS" value="" />
                     <option name="EXECUTE_IN_TERMINAL" value="true" />
-                    <option name="EXECUTE_SCRIPT_FILE" value="true" />
+                    <option name="EXECUTE_SCRIPT_FILE" value="false" />
                     <envs />
                     <method v="2" />
                   </configuration>
@@ -82,7 +83,7 @@ class IdeFilesTest {
     private static String tasksJson() {
         return commands().stream()
                 .map(command -> """
-                            {"label": "%s", "type": "shell", "command": "./lab %s", "problemMatcher": []}""".formatted(command.name(), command.arguments()))
+                            {"label": "%s", "type": "shell", "command": "./lab %s", "windows": {"command": ".\\\\lab.cmd %2$s"}, "problemMatcher": []}""".formatted(command.name(), command.arguments()))
                 .collect(Collectors.joining(
                         ",\n    ", "{\n  \"version\": \"2.0.0\",\n  \"tasks\": [\n    ", "\n  ]\n}\n"));
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -48,12 +48,8 @@ final class HistoryFile {
      * @throws IllegalArgumentException if the file does not have this format; the message names file and line
      */
     static RecordedHistory<?, ?, ?> read(Path file, String format) throws IOException {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file);
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(file + ": not UTF-8 text", e);
-        }
+        List<String> lines =
+                TextFile.read(file.toString(), Files.readAllBytes(file)).lines().toList();
         return switch (format) {
             case "kv-partitioned" ->
                 new LineReader<KvModel.Input, KvModel.Output>(

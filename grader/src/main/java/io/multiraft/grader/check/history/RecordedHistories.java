@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,11 +77,9 @@ public final class RecordedHistories {
     }
 
     private static List<String> lines(Path table) throws IOException {
-        try {
-            return Files.readAllLines(table);
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(table + ": not UTF-8 text", e);
-        }
+        return TextFile.read(table.toString(), Files.readAllBytes(table))
+                .lines()
+                .toList();
     }
 
     private static ExpectedVerdict parseRow(Path table, int line, String[] columns) {

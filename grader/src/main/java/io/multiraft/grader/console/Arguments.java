@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.console;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Utf8;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The arguments of this process as the user has typed them. Java silently replaces characters that the encoding of the
+ * system lacks, so that different keys or names would become the same.
+ */
+public final class Arguments {
+    /** The only argument with which {@code lab.cmd} starts the grader. The real ones are in {@link #VARIABLE}. */
+    public static final String IN_ENVIRONMENT = "--arguments-in-environment";
+
+    /** The environment variable with the arguments of {@code lab.cmd}. */
+    public static final String VARIABLE = "LAB_ARGUMENTS";
+
+    /** The environment variable with the folder of {@code lab.cmd}. */
+    public static final String HOME_VARIABLE = "LAB_REPOSITORY";
+
+    private static final String HOME_OPTION = "-Dlab.home=";
+
+    private Arguments() {}
+
+    /**
+     * Returns the undamaged arguments, and repairs the system property {@code lab.home}.
+     *
+     * @param given what Java has passed to the method {@code main} of {@code mainClass}
+     * @throws IllegalArgumentException if an argument is not text in the encoding of the system or in UTF-8
+     */
+    public static String[] restore(String[] given, Class<?> mainClass) {
+        if (Console.IS_WINDOWS) {
+            return onWindows(List.of(given), mainClass).toArray(String[]::new);
+        }
+        for (String argument : given) {
+            if (argument.indexOf('\uFFFD') >= 0) {
+                return inUtf8(given.length)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException(
+                                        "the argument " + argument
+                                                + " is not valid text: set your terminal to UTF-8, or install the locale that it uses"));
+            }
+        }
+        return given;
+    }
+
+    private static List<String> onWindows(List<String> given, Class<?> mainClass) {
+        if (given.equals(List.of(IN_ENVIRONMENT))) {
+            System.setProperty("lab.home", System.getenv(HOME_VARIABLE));
+            return WindowsCommandLine.split(Objects.toString(System.getenv(VARIABLE), ""));
+        }
+        List<String> words = WindowsCommandLine.split(Kernel32.LIBRARY
+                .map(library -> library.GetCommandLineW().toString())
+                .orElse(""));
+        for (int i = 0; i < words.size(); i++) {
+            String word = words.get(i);
+            if (word.startsWith(HOME_OPTION)) {
+                System.setProperty("lab.home", word.substring(HOME_OPTION.length()));
+            } else if (word.equals("-jar") || word.equals(mainClass.getName())) {
+                return words.subList(word.equals("-jar") ? i + 2 : i + 1, words.size());
+            }
+        }
+        return given;
+    }
+
+    /** The last {@code count} words of the command line, if the system shows its bytes and they are UTF-8. */
+    private static Optional<String[]> inUtf8(int count) {
+        try {
+            String line = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
+            List<String> words = Splitter.on('\0').splitToList(line.substring(0, line.length() - 1));
+            List<byte[]> arguments = words.stream()
+                    .skip(Math.max(0, words.size() - count))
+                    .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                    .toList();
+            Stream<String> decoded = arguments.stream().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+            return arguments.size() == count && arguments.stream().allMatch(Utf8::isWellFormed)
+                    ? Optional.of(decoded.toArray(String[]::new))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

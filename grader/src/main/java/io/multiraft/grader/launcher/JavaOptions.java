@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The options of the JVM in which a command runs. */
+public final class JavaOptions {
+    private static final int FIRST_JAVA_THAT_WARNS_OF_UNSAFE = 24;
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
+    /** A word that may have parts in quotes, as in {@code JAVA_TOOL_OPTIONS}. */
+    private static final Pattern WORD = Pattern.compile("(?:[^\\s\"']++|\"[^\"]*+\"|'[^']*+')++");
+
+    /** What a command demands of the JVM. The script {@code lab} passes the name. */
+    enum Workload {
+        /** The command should start quickly. */
+        SHORT("-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1000 -XX:+UseSerialGC"),
+
+        /**
+         * With the usual inlining, the optimising compiler would take half of the processor time in the first minutes
+         * of a server. A large young generation makes its pauses rarer.
+         */
+        SERVER("-XX:+UseG1GC -Xms512m -Xmx1g -XX:NewSize=384m -XX:FreqInlineSize=100 -XX:InlineSmallCode=600"),
+
+        /** With {@code --isolated}, this process simulates all runs. */
+        SIMULATION("-XX:+UseSerialGC -Xmx2g -XX:FreqInlineSize=100 -XX:InlineSmallCode=600"
+                + " -XX:-OmitStackTraceInFastThrow");
+
+        private final String options;
+
+        Workload(String options) {
+            this.options = options;
+        }
+
+        static Workload of(List<String> arguments) {
+            if (arguments.contains("--isolated")) {
+                return SIMULATION;
+            }
+            return !arguments.isEmpty() && arguments.get(0).matches("server|cluster|bench|live") ? SERVER : SHORT;
+        }
+    }
+
+    private JavaOptions() {}
+
+    /** The options with which each JVM of the labs behaves alike, whatever the system, its language and the JDK. */
+    public static List<String> portable() {
+        List<String> options =
+                new ArrayList<>(List.of("-Dfile.encoding=UTF-8", "-Duser.language=en", "-Duser.country="));
+        if (File.separatorChar == '\\') {
+            options.add("-Dline.separator=\n");
+        }
+        if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_UNSAFE) {
+            options.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        return options;
+    }
+
+    /**
+     * The system properties in {@code JAVA_TOOL_OPTIONS} and its relatives. The launchers hide these variables from
+     * Java, because a collector, a heap size or an agent in them is meant for other programs.
+     */
+    public static List<String> inherited() {
+        return words("LAB_INHERITED_OPTIONS")
+                .filter(word -> word.matches("-D(?!sun\\.|java\\.security\\.manager|line\\.separator).+"))
+                .toList();
+    }
+
+    /** The options that the user has chosen for the labs. */
+    static List<String> chosen() {
+        return words("LAB_JAVA_OPTS").toList();
+    }
+
+    private static Stream<String> words(String variable) {
+        String text = System.getenv(variable);
+        return WORD.matcher(text == null ? "" : text)
+                .results()
+                .map(word -> word.group().replaceAll("\"([^\"]*)\"|'([^']*)'", "$1$2"));
+    }
+
+    /**
+     * Returns the options with which {@code jar} starts. They are tried out, because a JVM that cannot start ends with
+     * the exit code of lost points. If they do not work together, only the necessary ones and the user's remain.
+     *
+     * @throws IOException if Java does not start even then; the message says why
+     */
+    static List<String> tested(Workload workload, Path jar, List<String> archive) throws IOException {
+        List<String> necessary = portable();
+        necessary.add("-Dio.netty.jfr.enabled=false"); // Netty would otherwise load Java's flight recorder
+        necessary.add("-XX:-UsePerfData"); // a killed process would leave its file behind
+        necessary.addAll(chosen());
+
+        List<String> all = new ArrayList<>(inherited());
+        all.addAll(List.of(workload.options.split(" ", -1)));
+        if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
+            all.add("-XX:+UseTransparentHugePages");
+        }
+        all.addAll(archive);
+        all.addAll(necessary);
+        try {
+            tryOut(all, jar);
+            return all;
+        } catch (IOException e) {
+            tryOut(necessary, jar);
+            return necessary;
+        }
+    }
+
+    private static void tryOut(List<String> options, Path jar) throws IOException {
+        List<String> command = new ArrayList<>(List.of(executable(), "--dry-run"));
+        options.stream().filter(option -> !option.contains("jdwp")).forEach(command::add); // it waits for a debugger
+        command.addAll(List.of("-jar", jar.toString()));
+        Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
+        java.getOutputStream().close();
+        String output = new String(java.getInputStream().readAllBytes(), Charset.defaultCharset());
+        if (java.onExit().join().exitValue() != 0) {
+            throw new IOException("Java cannot start ("
+                    + String.join(": ", output.strip().lines().limit(2).toList()) + ")"
+                    + (chosen().isEmpty() ? "" : "; check the variable LAB_JAVA_OPTS"));
+        }
+    }
+
+    /** The program {@code java} that runs this process. */
+    public static String executable() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+}

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the scripts {@code lab} and {@code lab.cmd} leave to Java: building the grader, choosing the options of its JVM,
+ * and starting it on Windows. These classes run before each command, so they load no library.
+ */
+package io.multiraft.grader.launcher;
