@@ -43,7 +43,7 @@ if not exist grader\target\lab\grader.jar goto build
 %lab_java% -cp grader\target\lab\grader.jar io.multiraft.grader.launcher.WindowsLauncher
 if not "%ERRORLEVEL%"=="82" goto ended
 :build
-%lab_java% grader\src\main\java\io\multiraft\grader\launcher\Build.java
+%lab_java% grader\src\main\java\io\multiraft\grader\launcher\GraderBuild.java
 if not "%ERRORLEVEL%"=="0" goto failed
 %lab_java% -cp grader\target\lab\grader.jar io.multiraft.grader.launcher.WindowsLauncher built
 
@@ -77,6 +77,10 @@ if defined lab_jdk exit /b 0
 if not exist "%lab_candidate%\bin\javac.exe" exit /b 0
 if not exist "%lab_candidate%\release" exit /b 0
 set "lab_version=0"
-for /f "usebackq tokens=1,2 delims==" %%a in ("%lab_candidate%\release") do if "%%a"=="JAVA_VERSION" set "lab_version=%%~b"
+for /f "usebackq tokens=1,2 delims==" %%a in ("%lab_candidate%\release") do if "%%a"=="JAVA_VERSION" (
+  set "lab_version=%%~b"
+  goto compare
+)
+:compare
 for /f "delims=.-+" %%n in ("%lab_version%") do if %%n GEQ 17 set "lab_jdk=%lab_candidate%"
 exit /b 0

@@ -12,6 +12,7 @@ import io.multiraft.grader.cluster.cli.ServerCommand;
 import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.options.Build;
 import io.multiraft.grader.options.ExitCode;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -212,10 +213,7 @@ public final class Lab implements Callable<Integer> {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = Lab.class.getPackage().getImplementationVersion();
-            return new String[] {
-                "Multi-Raft labs " + (version == null ? "(not packaged)" : version) + ", Java "
-                        + System.getProperty("java.version")
+            return new String[] {"Multi-Raft labs " + Build.describe() + ", Java " + System.getProperty("java.version")
             };
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
@@ -42,8 +43,9 @@ final class ShowCommand implements Callable<Integer> {
                         .map(failure -> failure.test() + "-")
                         .orElse("")
                 : test;
-        Path page = new FailurePages(LabHome.path())
-                .latest(prefix)
+        FailurePages pages = new FailurePages(LabHome.path());
+        Path page = pages.latest(TestNames.current(prefix))
+                .or(() -> pages.latest(prefix))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "there is no diagram of a failure" + (test.isEmpty() ? "" : " of " + test)
                                 + ": grade a test first, for example with ./lab grade 1A"));

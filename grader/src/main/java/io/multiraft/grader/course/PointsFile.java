@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
+import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.Reader;
@@ -29,7 +30,9 @@ public final class PointsFile {
      * @throws IllegalArgumentException if a line is invalid or names none of {@code tests}
      */
     public PointsFile(Path home, Collection<String> tests) {
-        properties(home.resolve(PATH)).forEach((test, points) -> {
+        Map<String, String> namesByTest = new TreeMap<>();
+        properties(home.resolve(PATH)).forEach((name, points) -> {
+            String test = tests.contains(name) ? name : TestNames.current(name);
             if (!tests.contains(test)) {
                 throw new IllegalArgumentException(PATH + ": there is no test " + test
                         + Names.suggestion(test, tests.stream())
@@ -38,7 +41,12 @@ public final class PointsFile {
                 throw new IllegalArgumentException(PATH + ": the points of " + test
                         + " must be a whole number below 1000000, not \"" + points + "\"");
             }
-            pointsByTest.put(test, Integer.valueOf(points));
+            String otherName = namesByTest.put(test, name);
+            Integer otherPoints = pointsByTest.put(test, Integer.valueOf(points));
+            if (otherPoints != null && !otherPoints.equals(pointsByTest.get(test))) {
+                throw new IllegalArgumentException(PATH + ": " + otherName + " and " + name
+                        + " are the same test, but have different points; remove one of the two lines");
+            }
         });
     }
 

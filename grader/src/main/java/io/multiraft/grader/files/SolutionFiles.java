@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
+import java.util.ArrayList;
 import com.google.common.base.Splitter;
 import java.util.Collection;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ public final class SolutionFiles {
     }
 
     /**
-     * Returns those of {@code paths} that belong to the solution, sorted. A copy such as {@code Log (1).java} is left
+     * Returns those of {@code paths} that belong to the solution, sorted. A copy of a file or folder, such as {@code Log (1).java}, is left
      * out if its original is in the same folder.
      *
      * @param paths the files in the package of a lab and its subfolders
@@ -48,13 +49,26 @@ public final class SolutionFiles {
                 .filter(path -> path.endsWith(JAVA) && !isLeftover(path))
                 .sorted()
                 .toList();
-        Set<String> all = new HashSet<>(sources);
-        return sources.stream().filter(path -> !isCopy(path, all)).toList();
+        Set<String> all = new HashSet<>();
+        sources.forEach(path -> all.addAll(withFolders(path)));
+        return sources.stream()
+                .filter(path -> withFolders(path).stream().noneMatch(each -> isCopy(each, all)))
+                .toList();
+    }
+
+    /** The path of a file, and those of its folders. */
+    private static List<String> withFolders(String path) {
+        List<String> paths = new ArrayList<>(List.of(path));
+        for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+            paths.add(path.substring(0, end));
+        }
+        return paths;
     }
 
     private static boolean isCopy(String path, Set<String> all) {
         String folder = path.substring(0, path.lastIndexOf('/') + 1);
-        Matcher name = COPY.matcher(path.substring(folder.length(), path.length() - JAVA.length()));
-        return name.matches() && !name.group(1).equals(name.group()) && all.contains(folder + name.group(1) + JAVA);
+        String extension = path.endsWith(JAVA) ? JAVA : "";
+        Matcher name = COPY.matcher(path.substring(folder.length(), path.length() - extension.length()));
+        return name.matches() && !name.group(1).equals(name.group()) && all.contains(folder + name.group(1) + extension);
     }
 }

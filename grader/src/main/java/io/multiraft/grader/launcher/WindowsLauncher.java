@@ -40,7 +40,9 @@ public final class WindowsLauncher {
     public static void main(String[] args) throws InterruptedException {
         Path home = Path.of("").toAbsolutePath();
         Path jar = Path.of(System.getProperty("java.class.path"));
-        if (jar.equals(Build.JAR) && !Build.isFresh(home) && !List.of(args).contains("built")) {
+        if (jar.equals(GraderBuild.JAR)
+                && !GraderBuild.isFresh(home)
+                && !List.of(args).contains("built")) {
             System.exit(NEEDS_BUILD);
         }
         try {

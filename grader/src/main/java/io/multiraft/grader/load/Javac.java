@@ -6,7 +6,6 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.compat.EarlierApi;
 import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.files.TemporaryFolder;
-import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +15,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /** Runs the compiler of the JDK on the sources of one lab, against today's given code or that of an earlier release. */
@@ -97,18 +96,10 @@ final class Javac {
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         try (StandardJavaFileManager files =
                 compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
-            List<String> options = List.of(
-                    "--release",
-                    "17",
-                    "-proc:none",
-                    "-parameters",
-                    "-g",
-                    "-Xlint:none",
-                    "-nowarn",
-                    "-d",
-                    target.toString(),
-                    "-cp",
-                    classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+            List<String> options =
+                    List.of("--release", "17", "-proc:none", "-parameters", "-g", "-Xlint:none", "-nowarn");
+            files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(target));
+            files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             StringWriter output = new StringWriter();
             SizeLimit limit = new SizeLimit(MAX_CLASS_BYTES);
             boolean compiled = compiler.getTask(

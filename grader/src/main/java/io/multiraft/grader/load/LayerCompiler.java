@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.multiraft.config.Config;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.kv.KvServer;
 import io.multiraft.node.Node;
@@ -21,7 +22,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ConcurrentModificationException;
@@ -198,7 +198,7 @@ public final class LayerCompiler {
             classes.writeTo(temporary);
             Files.createFile(temporary.resolve(COMPLETE_MARKER));
             try {
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+                FileAccess.move(temporary, target);
             } catch (FileSystemException e) {
                 if (!Files.exists(target.resolve(COMPLETE_MARKER))) {
                     throw e;

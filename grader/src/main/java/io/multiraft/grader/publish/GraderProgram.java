@@ -129,10 +129,6 @@ final class GraderProgram {
         attributes.put(Attributes.Name.MAIN_CLASS, MAIN_CLASS);
         attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", libraries));
         attributes.putValue("Enable-Native-Access", "ALL-UNNAMED");
-        String version = GraderProgram.class.getPackage().getImplementationVersion();
-        if (version != null) {
-            attributes.put(Attributes.Name.IMPLEMENTATION_VERSION, version);
-        }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             manifest.write(bytes);

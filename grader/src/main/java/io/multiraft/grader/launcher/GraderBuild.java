@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Builds the grader with Maven, in the repository that is the current folder. There is no jar yet, so the launchers run
  * this file as source code: it must not use any other class of the project, and only characters of ASCII.
  */
-public final class Build {
+public final class GraderBuild {
     static final Path JAR = Path.of("grader/target/lab/grader.jar");
 
     /** Its modification time is the start of the build that made the jar. */
@@ -43,9 +43,13 @@ public final class Build {
     private static final int MAX_ERROR_LINES = 20;
     private static final int CANNOT_BUILD = 3;
 
-    private Build() {}
+    private GraderBuild() {}
 
-    /** Builds the grader unless it is up to date. One process builds at a time. */
+    /**
+     * Builds the grader unless it is up to date. One process builds at a time.
+     *
+     * @param args nothing, or the relative path of a finished jar, for which only {@code classes.txt} is written
+     */
     public static void main(String[] args) throws InterruptedException {
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -58,7 +62,9 @@ public final class Build {
                 say("waiting for another command, which is building the grader ...");
                 lock.lock();
             }
-            if (!isFresh(Path.of(""))) {
+            if (args.length > 0) {
+                listClasses(Path.of(args[0]));
+            } else if (!isFresh(Path.of(""))) {
                 build();
             }
         } catch (FileSystemException e) {
@@ -117,7 +123,7 @@ public final class Build {
             throw new IOException(
                     "building the grader failed; the whole output of Maven is in " + LOG.toAbsolutePath());
         }
-        listClasses();
+        listClasses(JAR);
         Files.setLastModifiedTime(Files.writeString(STAMP, ""), start);
     }
 
@@ -155,7 +161,7 @@ public final class Build {
     }
 
     /** Lists the classes that a training run and its child processes load, for the class data sharing archive. */
-    private static void listClasses() throws IOException, InterruptedException {
+    private static void listClasses(Path jar) throws IOException, InterruptedException {
         Path folder = STATE.resolve("training");
         delete(folder);
         ProcessBuilder training = new ProcessBuilder(
@@ -164,7 +170,7 @@ public final class Build {
                         "-XX:+UseSerialGC",
                         "-Dlab.home=../..",
                         "-cp",
-                        "../../" + JAR,
+                        "../../" + jar,
                         "io.multiraft.grader.cli.TrainingRun",
                         "cluster")
                 .directory(Files.createDirectories(folder).toFile());
@@ -177,7 +183,7 @@ public final class Build {
                     .filter(line -> !NOT_ARCHIVED.matcher(line).find())
                     .forEach(classes::add);
         }
-        Files.write(JAR.resolveSibling("classes.txt"), classes, ISO_8859_1);
+        Files.write(jar.resolveSibling("classes.txt"), classes, ISO_8859_1);
         try {
             delete(folder);
         } catch (FileSystemException e) {

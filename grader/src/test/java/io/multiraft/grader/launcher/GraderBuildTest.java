@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.files.FileAccess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The script {@code lab} and the class that {@code lab.cmd} uses must agree on when the grader is built. */
+class GraderBuildTest {
+    @TempDir
+    private Path home;
+
+    @ParameterizedTest
+    @CsvSource({
+        "pom.xml, true",
+        "lab2-kv/src/main/proto/kv.proto, true",
+        "grader/src/main/java/A.java, true",
+        "grader/part/src/main/resources/a.txt, true",
+        "lab1-raft/src/main/java/io/multiraft/lab1/A.java, false",
+        "grader/src/main/java/.#A.java, false",
+        "grader/src/test/java/A.java, false",
+        "grader/target/pom.xml, false",
+        "grader/points.properties, false"
+    })
+    void onlyAChangedSourceOfTheGraderStartsABuild(String changed, boolean builds) throws IOException {
+        FileAccess.write(home.resolve("grader/pom.xml"), "");
+        Files.setLastModifiedTime(home.resolve("grader/pom.xml"), FileTime.fromMillis(1_000_000));
+        FileAccess.write(home.resolve(GraderBuild.JAR), "");
+        Path stamp = Files.createFile(home.resolve(GraderBuild.JAR).resolveSibling("complete"));
+        Files.setLastModifiedTime(stamp, FileTime.fromMillis(2_000_000));
+        FileAccess.write(home.resolve(changed), "");
+
+        assertThat(GraderBuild.isFresh(home)).isEqualTo(!builds);
+        assertThat(callsOfJava().contains("GraderBuild.java")).isEqualTo(builds);
+    }
+
+    /** Runs the script with a JDK whose {@code java} only prints its arguments. */
+    private String callsOfJava() throws IOException {
+        FileAccess.write(home.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        for (String program : new String[] {"jdk/bin/java", "jdk/bin/javac"}) {
+            FileAccess.write(home.resolve(program), "#!/bin/sh\necho \"$@\"\n");
+            assertThat(home.resolve(program).toFile().setExecutable(true)).isTrue();
+        }
+        Path script = Files.copy(Path.of(System.getProperty("lab.home"), "lab"), home.resolve("lab"));
+        ProcessBuilder lab = new ProcessBuilder("sh", script.toString()).redirectErrorStream(true);
+        lab.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+        return new String(lab.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+}
