@@ -95,13 +95,14 @@ final class Encodings {
 
     /**
      * Most byte pairs are valid in GBK, so validity proves little. In Chinese text, at least half of them are also
-     * common characters, those of GB 2312. Big5 gives characters for private use or Japanese syllables instead, and
-     * Korean text never uses the second half of the common characters.
+     * common characters, those of GB 2312. Big5 gives characters for private use or Japanese syllables instead,
+     * Korean text never uses the second half of the common characters, and Cyrillic letters have no bytes below C0.
      */
     private static boolean isChinese(byte[] content) {
         int all = 0;
         int common = 0;
         int inSecondHalf = 0;
+        int likeCyrillic = 0;
         int next = 0;
         while (next < content.length - 1) {
             int first = content[next++] & 0xFF;
@@ -111,10 +112,12 @@ final class Encodings {
                 common += second >= 0xA1 && ((first >= 0xA1 && first <= 0xA3) || (first >= 0xB0 && first <= 0xF7))
                         ? 1
                         : 0;
+                likeCyrillic += Math.min(first, second) >= 0xC0 ? 1 : 0;
                 inSecondHalf += first > 0xC8 ? 1 : 0;
             }
         }
         return 2 * common >= all
+                && (likeCyrillic < all || all < 10)
                 && (inSecondHalf > 0 || all < 16)
                 && decode(content, Charset.forName(CHINESE))
                         .filter(text -> text.chars().noneMatch(Encodings::isForeignToChinese))

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
-import java.util.ArrayList;
 import com.google.common.base.Splitter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +69,8 @@ public final class SolutionFiles {
         String folder = path.substring(0, path.lastIndexOf('/') + 1);
         String extension = path.endsWith(JAVA) ? JAVA : "";
         Matcher name = COPY.matcher(path.substring(folder.length(), path.length() - extension.length()));
-        return name.matches() && !name.group(1).equals(name.group()) && all.contains(folder + name.group(1) + extension);
+        return name.matches()
+                && !name.group(1).equals(name.group())
+                && all.contains(folder + name.group(1) + extension);
     }
 }

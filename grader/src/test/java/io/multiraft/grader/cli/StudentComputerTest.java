@@ -31,7 +31,9 @@ class StudentComputerTest {
     @BeforeAll
     static void cloneTheRepository() throws IOException {
         Path origin = folder.resolve("origin");
-        assertThat(LabCommand.run("course", "new", origin.toString(), "--labs", "1-2").exitCode()).isZero();
+        assertThat(LabCommand.run("course", "new", origin.toString(), "--labs", "1-2")
+                        .exitCode())
+                .isZero();
         new SkeletonFolder(origin).write(Skeleton.upTo("1A", HOME, "lab1"));
         assertThat(sh("""
                 cd origin && cp ../origin-reference/*.jar reference && git init -q && git add . &&
@@ -49,7 +51,8 @@ class StudentComputerTest {
         Process process = sh.redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Result(process.onExit().join().exitValue(), output.replaceAll("(?m)^(SLF4J|lab: waiting up to).*\n", ""));
+        return new Result(
+                process.onExit().join().exitValue(), output.replaceAll("(?m)^(SLF4J|lab: waiting up to).*\n", ""));
     }
 
     private static Result asStudent(String script) throws IOException {
@@ -59,7 +62,9 @@ class StudentComputerTest {
     @Test
     void eachLauncherHasTheLineEndsThatItsShellNeeds() throws IOException {
         assertThat(asStudent("cat lab").output()).startsWith("#!/bin/sh\n").doesNotContain("\r");
-        assertThat(asStudent("cat lab.cmd").output()).startsWith("@echo off\r\n").doesNotContainPattern("[^\r]\n");
+        assertThat(asStudent("cat lab.cmd").output())
+                .startsWith("@echo off\r\n")
+                .doesNotContainPattern("[^\r]\n");
     }
 
     @Test
@@ -82,9 +87,17 @@ class StudentComputerTest {
 
     @Test
     void keysAndValuesKeepTheirCharacters() throws IOException {
-        try (LabProcess server = LabProcess.start("cluster", "up", "--impl=reference", "--groups=0", "--replicas=1", "--port=0",
-                        "--data=" + folder.resolve("data")).awaitReady()) {
-            String address = String.join("\n", server.out()).replaceFirst("(?s).*?ready: .*?(127\\.0\\.0\\.1:\\d+).*", "$1");
+        try (LabProcess server = LabProcess.start(
+                        "cluster",
+                        "up",
+                        "--impl=reference",
+                        "--groups=0",
+                        "--replicas=1",
+                        "--port=0",
+                        "--data=" + folder.resolve("data"))
+                .awaitReady()) {
+            String address =
+                    String.join("\n", server.out()).replaceFirst("(?s).*?ready: .*?(127\\.0\\.0\\.1:\\d+).*", "$1");
             String kv = "kv() { ./lab kv \"$@\" --impl=reference --servers=" + address + "; }\n";
             assertThat(asStudent(kv + "kv put 北京 一 && kv get 上海")).isEqualTo(new Result(1, "lab: no such key: 上海\n"));
             assertThat(asStudent(kv + "export LC_ALL=C; kv append 北京 @README.md && kv get 北京"))
@@ -123,15 +136,21 @@ class StudentComputerTest {
         Result noLibraries = asStudent(copy + "../broken/lab todo");
         assertThat(noLibraries.exitCode()).isEqualTo(3);
         assertThat(noLibraries.output()).hasLineCount(1).contains("missing or damaged");
-        assertThat(asStudent("echo >../broken/grader/grader.jar; ../broken/lab todo").exitCode()).isEqualTo(3);
+        assertThat(asStudent("echo >../broken/grader/grader.jar; ../broken/lab todo")
+                        .exitCode())
+                .isEqualTo(3);
     }
 
     @Test
     void theModulesNeedNoGeneratedSources() {
         String pom = FileAccess.read(folder.resolve("origin/lab2-kv/pom.xml"));
         assertThat(pom).doesNotContain("protobuf-maven-plugin");
-        assertThat(Pattern.compile("<systemPath>.*/(.*)</systemPath>").matcher(pom).results())
+        assertThat(Pattern.compile("<systemPath>.*/(.*)</systemPath>")
+                        .matcher(pom)
+                        .results())
                 .hasSize(2)
-                .allSatisfy(jar -> assertThat(folder.resolve("origin/grader/lib").resolve(jar.group(1))).exists());
+                .allSatisfy(
+                        jar -> assertThat(folder.resolve("origin/grader/lib").resolve(jar.group(1)))
+                                .exists());
     }
 }

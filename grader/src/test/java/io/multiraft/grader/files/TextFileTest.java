@@ -28,17 +28,29 @@ class TextFileTest {
         String text = "id,name\n1,王小明\n2,李华\n";
         for (String mark : encoding.startsWith("UTF-32") ? List.of("\uFEFF") : List.of("", "\uFEFF")) {
             for (String end : List.of("\n", "\r\n", "\r")) {
-                assertThat(TextFile.read("f", bytes(mark + text.replace("\n", end), encoding))).isEqualTo(text);
+                assertThat(TextFile.read("f", bytes(mark + text.replace("\n", end), encoding)))
+                        .isEqualTo(text);
             }
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "GBK, 李喆", "GBK, // 向leader发送RPC", "GBK, 张三（重修）", "GBK, 學號 姓名 陳大文",
-        "windows-1252, José", "windows-1252, Jürgen Müller", "windows-1252, Conceição", "windows-1252, Émile Muñoz",
-        "windows-1252, Größe", "windows-1252, it’s “late” – 5 €", "UTF-8, José Müller", "UTF-8, Иван", "UTF-8, §5.2 µs",
-        "UTF-8, Ελένη", "UTF-8, Nguyễn"
+        "GBK, 李喆",
+        "GBK, // 向leader发送RPC",
+        "GBK, 张三（重修）",
+        "GBK, 學號 姓名 陳大文",
+        "windows-1252, José",
+        "windows-1252, Jürgen Müller",
+        "windows-1252, Conceição",
+        "windows-1252, Émile Muñoz",
+        "windows-1252, Größe",
+        "windows-1252, it’s “late” – 5 €",
+        "UTF-8, José Müller",
+        "UTF-8, Иван",
+        "UTF-8, §5.2 µs",
+        "UTF-8, Ελένη",
+        "UTF-8, Nguyễn"
     })
     void shortTextsAreReadCorrectly(String encoding, String text) {
         assertThat(TextFile.read("f", bytes(text + "\n", encoding))).isEqualTo(text + "\n");
@@ -46,8 +58,11 @@ class TextFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Big5, 學號 姓名 王小明 李大同", "Shift_JIS, 学籍番号と氏名の一覧", "windows-1251, Иван Петров сдал работу",
-        "EUC-KR, 이 파일은 학생들의 이름과 학번을 담고 있습니다", "windows-1250, Łukasz Wąs"
+        "Big5, 學號 姓名 王小明 李大同",
+        "Shift_JIS, 学籍番号と氏名の一覧",
+        "windows-1251, Иван Петров сдал работу",
+        "EUC-KR, 이 파일은 학생들의 이름과 학번을 담고 있습니다",
+        "windows-1250, Łukasz Wąs"
     })
     void anotherEncodingIsRefusedRatherThanMisread(String encoding, String text) {
         assertThatThrownBy(() -> TextFile.read("class.toml", bytes(text, encoding)))

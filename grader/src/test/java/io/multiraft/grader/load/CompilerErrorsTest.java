@@ -30,28 +30,33 @@ class CompilerErrorsTest {
     void theRealErrorIsNotBuriedUnderErrorsAboutTheEncoding(String encoding) {
         String errors = errorsOf("// 日志的最大索引 功u\n".repeat(12) + "class A { int x = curentTerm; }", encoding);
         assertThat(errors.lines().findFirst().orElseThrow()).endsWith("lab1/A.java:14: error: cannot find symbol");
-        assertThat(errors.lines().filter(line -> line.contains("encoding"))).singleElement().asString()
+        assertThat(errors.lines().filter(line -> line.contains("encoding")))
+                .singleElement()
+                .asString()
                 .contains("A.java", "save the file as UTF-8");
         assertThat(errors).doesNotContain("Java 17").endsWith("1 error: the code does not compile");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "class A { Object x = java.util.List.of(1).getFirst(); }",
-        "class A { long x = Math.clamp(1L, 2L, 3L); }",
-        "import java.util.*; class A { SequencedMap<A, A> x; }",
-        "import lombok.Data; @Data class A {}",
-        "import com.google.common.collect.Lists; class A {}",
-        "class A { int f(Object o) { return switch (o) { case String s -> 1; default -> 2; }; } }",
-        "record A(int x) { boolean f(Object o) { return o instanceof A(int y); } }",
-        "class A { java.util.function.IntConsumer c = _ -> {}; }"
-    })
+    @ValueSource(
+            strings = {
+                "class A { Object x = java.util.List.of(1).getFirst(); }",
+                "class A { long x = Math.clamp(1L, 2L, 3L); }",
+                "import java.util.*; class A { SequencedMap<A, A> x; }",
+                "import lombok.Data; @Data class A {}",
+                "import com.google.common.collect.Lists; class A {}",
+                "class A { int f(Object o) { return switch (o) { case String s -> 1; default -> 2; }; } }",
+                "record A(int x) { boolean f(Object o) { return o instanceof A(int y); } }",
+                "class A { java.util.function.IntConsumer c = _ -> {}; }"
+            })
     void whatIsNewerThanJava17OrNeedsALibraryIsExplained(String source) {
         assertThat(errorsOf(source, "UTF-8")).contains("Java 17", "no further libraries");
     }
 
     @Test
     void fullWidthPunctuationIsNamed() {
-        assertThat(errorsOf("class A { int x； }", "UTF-8")).contains("\"fullwidth semicolon\"").doesNotContain("encoding");
+        assertThat(errorsOf("class A { int x； }", "UTF-8"))
+                .contains("\"fullwidth semicolon\"")
+                .doesNotContain("encoding");
     }
 }

@@ -81,8 +81,9 @@ class RecordedHistoriesTest {
                 .hasMessageContaining("verdicts.tsv:2: a row must have five columns");
         assertThatThrownBy(historiesWithVerdictsFile(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
                 .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
-        Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0xff, '\n'});
-        assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts).hasMessageContaining("not UTF-8 text");
+        Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0x81, '\n'});
+        assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts)
+                .hasMessageContaining("save the file as UTF-8");
     }
 
     @Test
