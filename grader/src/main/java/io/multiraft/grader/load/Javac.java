@@ -5,7 +5,6 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.compat.EarlierApi;
 import io.multiraft.grader.files.SizeLimit;
-import io.multiraft.grader.files.TemporaryFolder;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -78,12 +77,13 @@ final class Javac {
 
     private Attempt attemptAgainst(EarlierApi api, List<Path> classPath) throws IOException {
         MoreFiles.deleteDirectoryContents(target, RecursiveDeleteOption.ALLOW_INSECURE);
-        try (TemporaryFolder stubs = new TemporaryFolder("lab-stubs")) {
-            api.writeStubs(classPath, stubs.path());
-            List<Path> withStubs = new ArrayList<>(classPath);
-            withStubs.add(0, stubs.path());
-            return attempt(withStubs);
-        }
+        Path stubs = target.resolve("earlier-api"); // in a sandbox, no other folder is writable
+        api.writeStubs(classPath, stubs);
+        List<Path> withStubs = new ArrayList<>(classPath);
+        withStubs.add(0, stubs);
+        Attempt attempt = attempt(withStubs);
+        MoreFiles.deleteRecursively(stubs, RecursiveDeleteOption.ALLOW_INSECURE);
+        return attempt;
     }
 
     /** Compiles without annotation processors. */
