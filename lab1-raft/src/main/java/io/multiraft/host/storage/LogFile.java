@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Reads and writes files in LevelDB's log format. LevelDB's manifest and our {@link WriteAheadLog} use this format too.
@@ -24,6 +25,9 @@ import java.util.List;
  * <p>Every record is synced before the next one is written. So a power failure can only tear the last record: the file
  * ends within it, or some of its sectors are still zeros. Everything else is corruption: an unreadable record with
  * another one after it, or a last record that was written completely but has an invalid checksum.
+ *
+ * <p>A flipped bit can make a complete record look torn: its length may then reach into unwritten space, or its data may
+ * contain a sector of zeros anyway. The checksum tells the two apart, because it says which bit has flipped.
  */
 final class LogFile {
     private static final int BLOCK_BYTES = 32 << 10;
@@ -70,12 +74,12 @@ final class LogFile {
 
     /** Reads and checks a file. */
     static Content read(Path path) throws IOException {
-        return read(Files.readAllBytes(path));
+        return new LogFile(Files.readAllBytes(path), false).read();
     }
 
     /** Reads and checks the content of a file. */
     static Content read(byte[] content) {
-        return new LogFile(content, false).read();
+        return new LogFile(content.clone(), false).read();
     }
 
     /**
@@ -132,7 +136,7 @@ final class LogFile {
 
     private Content read() {
         int offset = 0;
-        while (isValidNextFragment(offset)) {
+        while (isValidNextFragment(offset) || restoreLoneBit(offset)) {
             addFragment(offset);
             offset = nextFragment(offset);
         }
@@ -192,7 +196,57 @@ final class LogFile {
         if (isZero(offset, size)) {
             return insideRecord ? Tail.TORN : Tail.CLEAN;
         }
-        return !isFollowedByRecord(offset) && isPartlyWritten(offset) ? Tail.TORN : Tail.CORRUPT;
+        boolean wasComplete = !wasMemoryMapped && (flippedBit(offset).isPresent() || isIntactWithOtherLength(offset));
+        return !wasComplete && !isFollowedByRecord(offset) && isPartlyWritten(offset) ? Tail.TORN : Tail.CORRUPT;
+    }
+
+    /** The position in the file, in bits, of a bit that makes the fragment at {@code offset} intact when flipped. */
+    private OptionalLong flippedBit(int offset) {
+        if (offset + HEADER_BYTES > size) {
+            return OptionalLong.empty();
+        }
+        for (long bit = 8L * offset; bit < 8L * (offset + HEADER_BYTES); bit++) {
+            flip(bit);
+            boolean isIntact = isIntact(offset);
+            flip(bit);
+            if (isIntact) {
+                return OptionalLong.of(bit);
+            }
+        }
+        return offset + HEADER_BYTES + length(offset) > size || length(offset) == 0
+                ? OptionalLong.empty()
+                : Checksum.flippedBit(bytes, offset + HEADER_BYTES - 1, length(offset) + 1, bytes.getInt(offset));
+    }
+
+    private void flip(long bit) {
+        int index = (int) (bit / 8);
+        bytes.put(index, (byte) (bytes.get(index) ^ (1 << (bit % 8))));
+    }
+
+    /**
+     * If a fragment has a single set bit in some sector, the loss of that bit may be a tear as well as a flip. In both
+     * cases it is right to read the fragment as it was written.
+     *
+     * @return whether the fragment at {@code offset} was such a one, and is valid now
+     */
+    private boolean restoreLoneBit(int offset) {
+        OptionalLong bit = wasMemoryMapped ? OptionalLong.empty() : flippedBit(offset);
+        if (bit.isEmpty()) {
+            return false;
+        }
+        int sector = (int) (bit.getAsLong() / 8 / SECTOR_BYTES * SECTOR_BYTES);
+        if (!isZero(Math.max(offset, sector), Math.min(sector + SECTOR_BYTES, size))) {
+            return false;
+        }
+        flip(bit.getAsLong());
+        return isValidNextFragment(offset);
+    }
+
+    /** Whether only the length in the header at {@code offset} is damaged. */
+    private boolean isIntactWithOtherLength(int offset) {
+        int end = Math.min(nextBlock(offset), size);
+        return offset + HEADER_BYTES <= end
+                && Checksum.matchesAPrefix(bytes, offset + HEADER_BYTES - 1, end, bytes.getInt(offset));
     }
 
     /** Whether another record starts after the unreadable fragment at {@code offset}. */

@@ -137,10 +137,46 @@ class LogFileTest {
         LogFile.Content content = LogFile.read(concat(log, new byte[BLOCK]));
         if (content.tail() == Tail.CLEAN) {
             assertThat(content.records()).as("the byte is not part of a record").hasSize(lengths.size());
-        } else if (content.tail() == Tail.TORN) {
-            // The length in the last header now extends into unwritten space, which looks exactly like a torn record.
-            assertThat(content.records()).hasSize(lengths.size() - 1);
+        } else {
+            assertThat(content.tail()).isEqualTo(Tail.CORRUPT);
         }
+    }
+
+    @Test
+    void noFlippedBitOfTheLastRecordPassesAsATornWrite() {
+        byte[] mostlyZeros = new byte[1_200];
+        mostlyZeros[0] = 7;
+        mostlyZeros[1_199] = 1; // the only set bit in its sector
+        for (byte[] last : List.of(record(1, 40), mostlyZeros)) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            append(out, record(0, 100));
+            int begin = out.size();
+            append(out, last);
+            byte[] file = concat(out.toByteArray(), new byte[PAGE]);
+            for (int bit = 8 * begin; bit < 8 * out.size(); bit++) {
+                byte[] damaged = file.clone();
+                damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+                LogFile.Content content = LogFile.read(damaged);
+                if (content.tail() != Tail.CORRUPT) {
+                    assertThat(content.records())
+                            .as("bit %d", bit)
+                            .hasSize(2)
+                            .last()
+                            .isEqualTo(last);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aTearThatLosesASingleBitIsNotReportedAsCorrupt() {
+        byte[] record = record(0, PAGE - FRAGMENT_HEADER + 1);
+        record[record.length - 1] = 4;
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        append(out, record);
+        LogFile.Content content = LogFile.read(concat(Arrays.copyOf(out.toByteArray(), PAGE), new byte[PAGE]));
+        assertThat(content.tail()).isEqualTo(Tail.CLEAN);
+        assertThat(content.records()).containsExactly(record);
     }
 
     @Test
