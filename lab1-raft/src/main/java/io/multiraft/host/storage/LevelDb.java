@@ -17,7 +17,6 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBFactory;
@@ -76,7 +75,7 @@ final class LevelDb implements AutoCloseable {
     /** The native LevelDB if its library can be loaded here, otherwise the pure-Java one, with a warning. */
     static DBFactory chooseFactory(Consumer<String> warnings) {
         try {
-            return JniDBFactory.factory;
+            return NativeLibrary.load();
         } catch (LinkageError e) {
             warnings.accept("cannot load the native library of LevelDB on " + System.getProperty("os.name") + " ("
                     + System.getProperty("os.arch") + "): using the slower pure-Java LevelDB");
