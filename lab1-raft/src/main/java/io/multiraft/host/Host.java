@@ -2,7 +2,9 @@
 package io.multiraft.host;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.host.membership.Membership;
 import io.multiraft.host.storage.DurableStorage;
+import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.Address;
@@ -52,6 +54,7 @@ public final class Host implements AutoCloseable {
     private final Address listenAddress;
     private final NodeLoop nodeLoop;
     private final StartGate startGate;
+    private final Optional<Membership> membership;
     private final Map<Long, CompletableFuture<?>> pendingResults = new ConcurrentHashMap<>();
     private final AtomicLong lastResultId = new AtomicLong();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -59,7 +62,8 @@ public final class Host implements AutoCloseable {
     private volatile Optional<Throwable> failure = Optional.empty();
     private volatile boolean shuttingDown;
 
-    private Host(HostConfig config, DurableStorage storage) throws IOException {
+    private Host(HostConfig config, DurableStorage storage, Optional<Membership> membership) throws IOException {
+        this.membership = membership;
         this.config = config;
         this.storage = storage;
         this.eventLoopGroup = new MultiThreadIoEventLoopGroup(
@@ -67,7 +71,13 @@ public final class Host implements AutoCloseable {
         this.eventLoop = eventLoopGroup.next();
         this.startGate = new StartGate(config.peers());
         this.transport = new Transport(
-                config.self(), config.routes(), eventLoop, config.limits().transport(), new IncomingMessages());
+                config.self(),
+                config.routes(),
+                eventLoop,
+                config.limits().transport(),
+                new IncomingMessages(),
+                membership.isPresent() ? membership.get() : ConnectionGuard.OPEN);
+        membership.ifPresent(each -> each.attach(transport, eventLoop, cause -> fail("the check of its peers", cause)));
         OutputBuffer output = new OutputBuffer(transport, config.limits().maxPendingRequests());
         this.nodeLoop = new NodeLoop(eventLoop, storage, output, config.limits(), this::emitTrace, this::fail);
         try {
@@ -86,7 +96,12 @@ public final class Host implements AutoCloseable {
      * @throws IOException if it cannot listen; the message is a single line for the user
      */
     public static Host open(HostConfig config, DurableStorage storage) throws IOException {
-        return new Host(config, storage);
+        return new Host(config, storage, Optional.empty());
+    }
+
+    /** Like {@link #open(HostConfig, DurableStorage)}, for a server that works only with those of its own cluster. */
+    public static Host open(HostConfig config, DurableStorage storage, Membership membership) throws IOException {
+        return new Host(config, storage, Optional.of(membership));
     }
 
     /** The node's address. If the configured port was 0, it contains the port that the system chose. */
@@ -120,7 +135,7 @@ public final class Host implements AutoCloseable {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         RandomGenerator random = RandomGenerator.getDefault();
-        executeOnEventLoop(done, () -> {
+        Runnable startWhenPeersAreConnected = () -> {
             // A separate task, because the gate may open inside a gRPC callback.
             startGate.whenOpen(() -> eventLoop.execute(() -> {
                 nodeLoop.start(() -> new NodeRuntime(address, nodeFactory, storage, random));
@@ -129,7 +144,12 @@ public final class Host implements AutoCloseable {
             config.peers().forEach(transport::connect);
             Future<?> unused = eventLoop.schedule(
                     startGate::open, config.limits().peerWaitTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        });
+        };
+        // A server that its peers refuse should stop before it reports that it is ready.
+        executeOnEventLoop(
+                done,
+                () -> membership.ifPresentOrElse(
+                        each -> each.start(startWhenPeersAreConnected), startWhenPeersAreConnected));
         return done;
     }
 
@@ -210,6 +230,7 @@ public final class Host implements AutoCloseable {
         }
         shuttingDown = true;
         nodeLoop.stop(mode == StopMode.GRACEFUL);
+        membership.ifPresent(Membership::close);
         transport.close();
         closeStorage();
         pendingResults.values().forEach(this::failAsStopped);

@@ -10,6 +10,7 @@ import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -27,6 +28,7 @@ public final class RetryingConfigClient implements ConfigClient {
     private static final String DEADLINE_TIMER = "config-client/deadline";
 
     private final List<Address> servers;
+    private final boolean learnsServers;
     private final ConfigClientOptions options;
     private final CallOptions callOptions;
     private final Queue<QueuedCommand> queue = new ArrayDeque<>();
@@ -62,10 +64,23 @@ public final class RetryingConfigClient implements ConfigClient {
      * @throws IllegalArgumentException if {@code servers} is empty
      */
     public RetryingConfigClient(List<Address> servers, ConfigClientOptions options) {
+        this(servers, options, false);
+    }
+
+    /**
+     * Creates a client for a list that a user has typed, and that may be incomplete: it adds a leader that is not in
+     * the list when a server names one.
+     */
+    public static RetryingConfigClient learningServers(List<Address> servers, ConfigClientOptions options) {
+        return new RetryingConfigClient(servers, options, true);
+    }
+
+    private RetryingConfigClient(List<Address> servers, ConfigClientOptions options, boolean learnsServers) {
         if (servers.isEmpty()) {
             throw new IllegalArgumentException("the list of config servers must not be empty");
         }
-        this.servers = List.copyOf(servers);
+        this.servers = new ArrayList<>(servers);
+        this.learnsServers = learnsServers;
         this.options = options;
         // a reply that arrives after the attempt's timeout is still a valid result of the command
         this.callOptions = CallOptions.DEFAULT.withDeadline(options.deadline());
@@ -157,6 +172,11 @@ public final class RetryingConfigClient implements ConfigClient {
      * A second hint in a row is followed only after the backoff, because stale hints can form a cycle.
      */
     private void handleError(CurrentCommand command, ConfigReply reply) {
+        if (learnsServers
+                && !reply.getLeaderHint().isBlank()
+                && !servers.contains(new Address(reply.getLeaderHint()))) {
+            servers.add(new Address(reply.getLeaderHint()));
+        }
         Optional<Address> hint = servers.stream()
                 .filter(each -> each.text().equals(reply.getLeaderHint()) && !each.equals(server))
                 .findFirst();

@@ -2,6 +2,9 @@
 package io.multiraft.shard;
 
 import io.grpc.ServiceDescriptor;
+import io.multiraft.config.ConfigClient;
+import io.multiraft.config.RetryingConfigClient;
+import io.multiraft.host.membership.ConfigLink;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.kv.KvStoreFactory;
@@ -27,12 +30,16 @@ public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFacto
      * @param gid gid of the server's group, not 0
      * @param id position of the server in {@code members}, from 1
      * @param members all servers of the group
-     * @param configServers all config servers
+     * @param configServers the config servers; the server finds the leader if they are not all
      */
     public ServerDefinition define(
             long gid, int id, List<Address> members, List<Address> configServers, ShardOptions options) {
-        ShardServer server = new ShardServer(this, gid, members, configServers, options);
+        ConfigLink link = new ConfigLink(gid, configServers);
+        ConfigClient configClient = new ReportingConfigClient(
+                RetryingConfigClient.learningServers(configServers, options.configClient()), gid, link);
+        ShardServer server = new ShardServer(this, gid, members, configClient, options);
         NodeIdentity identity = new NodeIdentity(KIND, gid + "-" + id);
-        return ServerDefinition.groupMember(identity, id, members, SERVICES, server, server::status);
+        return ServerDefinition.groupMember(identity, id, members, SERVICES, server, server::status)
+                .withConfigLink(link);
     }
 }

@@ -29,12 +29,16 @@ public final class ShardServer implements Node {
      */
     public ShardServer(
             ShardLayers layers, long gid, List<Address> members, List<Address> configServers, ShardOptions options) {
+        this(layers, gid, members, new RetryingConfigClient(configServers, options.configClient()), options);
+    }
+
+    ShardServer(ShardLayers layers, long gid, List<Address> members, ConfigClient configClient, ShardOptions options) {
         if (gid == Config.UNASSIGNED) {
             throw new IllegalArgumentException("gid must not be 0, which marks buckets without an owner");
         }
         member = layers.shard().create(gid, layers.store().create(options.limits()), options);
         service = layers.service().create(layers.raft(), members, member.application(), options.service());
-        configClient = new RetryingConfigClient(configServers, options.configClient());
+        this.configClient = configClient;
     }
 
     /** Status of the server's Raft layer. To be called on the node's event loop, after {@link #start}. */

@@ -30,7 +30,8 @@ public final class BlockingConfigClient implements AutoCloseable {
         ConfigClientOptions options = ConfigClientOptions.DEFAULT.withDeadline(timeout);
         Address name = new Address("client-" + ProcessHandle.current().pid());
         try {
-            return new BlockingConfigClient(ClientHost.open(name, List.of(new RetryingConfigClient(servers, options))));
+            return new BlockingConfigClient(
+                    ClientHost.open(name, List.of(RetryingConfigClient.learningServers(servers, options))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

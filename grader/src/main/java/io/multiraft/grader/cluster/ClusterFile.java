@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.run.Json;
 import io.multiraft.node.Address;
 import java.io.IOException;
@@ -90,7 +91,7 @@ public record ClusterFile(
         List<String> config = null;
         SortedMap<Long, List<String>> groups = null;
         Integer buckets = null;
-        try (JsonParser json = new JsonFactory().createParser(Files.readString(file))) {
+        try (JsonParser json = new JsonFactory().createParser(TextFile.read(file))) {
             require(json, json.nextToken() == JsonToken.START_OBJECT);
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();

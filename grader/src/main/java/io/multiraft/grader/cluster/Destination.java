@@ -79,12 +79,12 @@ public sealed interface Destination {
         @Override
         public KvClient createClient(Implementations code, KvClientOptions options) {
             return code.shardClient()
-                    .create(new RetryingConfigClient(configServers, ConfigClientOptions.DEFAULT), options);
+                    .create(RetryingConfigClient.learningServers(configServers, ConfigClientOptions.DEFAULT), options);
         }
 
         @Override
         public Optional<String> findMissing(ByteString key) {
-            return StatusQuery.query(configServers)
+            return StatusQuery.query(StatusQuery.allMembers(configServers))
                     .describeMissingLeader("config servers")
                     .or(() -> Optional.ofNullable(ShardedStatusQuery.queryConfig(configServers))
                             .flatMap(config -> findMissing(key, config)));

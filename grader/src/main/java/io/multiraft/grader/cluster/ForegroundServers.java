@@ -1,23 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.base.Throwables;
+import io.multiraft.grader.options.ExitCode;
 import io.multiraft.host.HostListener;
+import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
+import io.multiraft.host.storage.DiskFullException;
 import io.multiraft.host.transport.Routes;
+import io.multiraft.node.Address;
+import io.multiraft.node.TraceEvent;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /**
- * Servers that run in this process until Ctrl-C or SIGTERM ends it, or until all of them have failed. Prints a line
+ * Servers that run in this process until Ctrl-C or SIGTERM ends it, or until all of them have failed or the disk is full. Prints a line
  * for each important event, such as the start of a server or a new leader.
  */
 public final class ForegroundServers {
@@ -25,6 +34,11 @@ public final class ForegroundServers {
     private final PrintWriter err;
     private final boolean printsTrace;
     private final List<RunningServer> servers = new CopyOnWriteArrayList<>();
+
+    /** The names of the servers that must not run with their data directories. */
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
+    private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
 
     private record RunningServer(ServerDefinition definition, Path data, Server server) {
         String name() {
@@ -60,8 +74,17 @@ public final class ForegroundServers {
      * a message from a peer to become ready.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
+        open(
+                definition,
+                data,
+                routes,
+                "Stop the program that uses the port, or choose another one in --peers or --listen (with ./lab cluster up: --port).");
+    }
+
+    /** Opens a server; {@code portAdvice} tells the user what to do if its port is in use. */
+    void open(ServerDefinition definition, Path data, Routes routes, String portAdvice) {
         String name = definition.identity().toString();
-        HostListener listener = new NodeEventPrinter(name, printsTrace, this::printLine, this::printError);
+        HostListener listener = listenerFor(name);
         try {
             Server server = Server.open(definition, data, routes, listener, notice -> printError(name + ": " + notice));
             servers.add(new RunningServer(definition, data, server));
@@ -69,19 +92,50 @@ public final class ForegroundServers {
                 printLine("listening: " + name + " at " + server.listenAddress());
             }
         } catch (IOException | DataDirectoryException e) {
-            throw new CannotRunException(e.getMessage(), e);
+            throw new CannotRunException(e.getMessage() + (isPortInUse(e) ? ". " + portAdvice : ""), e);
         }
+    }
+
+    private static boolean isPortInUse(Exception e) {
+        return Throwables.getRootCause(e) instanceof BindException bind
+                && !String.valueOf(bind.getMessage()).matches("(?i).*(assign|denied).*");
+    }
+
+    private HostListener listenerFor(String name) {
+        HostListener printer = new NodeEventPrinter(name, printsTrace, this::printLine, this::printError);
+        return new HostListener() {
+            @Override
+            public void traceEmitted(Address node, long nowMicros, TraceEvent event) {
+                printer.traceEmitted(node, nowMicros, event);
+            }
+
+            @Override
+            public void nodeFailed(Address node, String during, Throwable cause) {
+                if (cause instanceof RefusedException) {
+                    refused.add(name);
+                }
+                synchronized (diskFull) { // one line is enough for all servers on the disk
+                    if (!diskFull.isDone()) {
+                        printer.nodeFailed(node, during, cause);
+                    }
+                    if (cause.getCause() instanceof DiskFullException) {
+                        diskFull.complete(null);
+                    }
+                }
+            }
+        };
     }
 
     /**
      * Starts the nodes of all servers, waits until they are ready, and prints their state.
      *
-     * @return whether all of them are ready; if not, the reason has been printed
+     * @return whether all of them are ready, except for some that were refused; if not, the reason has been printed
      */
     public boolean start() {
         List<CompletableFuture<StatusReply>> starts =
                 servers.stream().map(each -> each.server().start()).toList();
-        return IntStream.range(0, servers.size()).allMatch(i -> awaitStart(servers.get(i), starts.get(i)));
+        return IntStream.range(0, servers.size()).allMatch(i -> awaitStart(servers.get(i), starts.get(i)))
+                && refused.size() < servers.size();
     }
 
     private boolean awaitStart(RunningServer starting, CompletableFuture<StatusReply> start) {
@@ -95,13 +149,26 @@ public final class ForegroundServers {
             return true;
         } catch (CompletionException e) {
             starting.server().stopped().join(); // by then the listener has printed the reason
-            return false;
+            return refused.contains(starting.name());
         }
     }
 
-    /** Returns when all servers have stopped. */
+    /** Returns when all servers have stopped, or when one of them has found the disk full. */
     public void awaitStopped() {
-        servers.stream().map(each -> each.server().stopped()).forEach(CompletableFuture::join);
+        CompletableFuture<Void> all = CompletableFuture.allOf(
+                servers.stream().map(each -> each.server().stopped()).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture.anyOf(all, diskFull).join();
+    }
+
+    /** Whether the server at {@code address} was refused. */
+    boolean isRefused(Address address) {
+        return servers.stream()
+                .anyMatch(each -> each.definition().address().equals(address) && refused.contains(each.name()));
+    }
+
+    /** The exit code of a process whose servers have stopped by themselves. */
+    public int exitCode() {
+        return refused.isEmpty() || diskFull.isDone() ? ExitCode.FAILURE : ExitCode.CANNOT_START;
     }
 
     private void stop() {
@@ -114,7 +181,8 @@ public final class ForegroundServers {
         out.flush();
     }
 
-    private void printError(String line) {
+    /** Prints a line about a problem. */
+    void printError(String line) {
         err.println("lab: " + line);
         err.flush();
     }

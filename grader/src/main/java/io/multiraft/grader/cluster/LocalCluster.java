@@ -4,8 +4,13 @@ package io.multiraft.grader.cluster;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.host.server.ServerDefinition;
+import io.multiraft.host.storage.DataDirectoryException;
+import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
 import io.multiraft.service.ServiceOptions;
@@ -23,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -133,14 +139,14 @@ public final class LocalCluster {
                 shape.bucketCount().orElse(Config.DEFAULT_BUCKETS));
     }
 
-    /** Throws {@link CannotRunException} if the folder contains files that do not belong to a cluster. */
+    /** Throws {@link CannotRunException} if the folder contains other files, but no cluster. */
     private static void requireClusterFolder(Path folder) {
-        if (!Files.exists(folder)) {
+        if (!Files.exists(folder) || Files.exists(folder.resolve(ClusterFile.FILE_NAME))) {
             return;
         }
         try (Stream<Path> files = Files.list(folder)) {
             Optional<String> unexpected = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.equals(ClusterFile.FILE_NAME) && !name.matches(SERVER_DIRECTORY_PATTERN))
+                    .filter(name -> !SolutionFiles.isLeftover(name) && !name.matches(SERVER_DIRECTORY_PATTERN))
                     .sorted()
                     .findFirst();
             if (unexpected.isPresent()) {
@@ -198,39 +204,94 @@ public final class LocalCluster {
      * @throws CannotRunException if a data directory or a port cannot be opened
      */
     public void open(Implementations code, ForegroundServers foreground) {
-        for (int id = 1; id <= configServers.size(); id++) {
-            foreground.open(
-                    ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.BATCHED, buckets),
-                    folder.resolve("config-" + id));
-        }
-        groups.forEach((gid, servers) -> {
-            for (int id = 1; id <= servers.size(); id++) {
-                openGroupServer(code, gid, id, servers, foreground);
-            }
-        });
-        ClusterFile file = isSharded()
-                ? ClusterFile.forShardedCluster(configServers, groups, buckets)
-                : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
-        file.writeTo(folder);
+        open(code, foreground, Routes.DIRECT);
     }
 
-    private void openGroupServer(
-            Implementations code, long gid, int id, List<Address> servers, ForegroundServers foreground) {
-        if (isSharded()) {
-            foreground.open(
-                    ProcessLayers.shardServer(code)
-                            .define(
-                                    gid,
-                                    id,
-                                    servers,
-                                    configServers,
-                                    ShardOptions.DEFAULT.withService(ServiceOptions.BATCHED)),
-                    folder.resolve("shard-" + gid + "-" + id));
-        } else {
-            foreground.open(
-                    ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT),
-                    folder.resolve("kv-" + id));
+    /** Like {@link #open(Implementations, ForegroundServers)}, with routes for all servers. */
+    public void open(Implementations code, ForegroundServers foreground, Routes routes) {
+        List<Group> all = allGroups(code);
+        all.stream().flatMap(group -> group.directories().stream()).forEach(LocalCluster::requireKnownFormat);
+        boolean isNew = !Files.exists(folder.resolve(ClusterFile.FILE_NAME));
+        boolean hasData = !isNew && all.stream().anyMatch(Group::hasData);
+        String portAdvice = isNew
+                ? "Stop the program that uses the port, or choose other ports with --port."
+                : "Stop the program that uses the port. Only a new cluster, in another folder, can have another --port.";
+        for (Group group : all) {
+            if (hasData && !group.hasData()) {
+                reportLostGroup(group, group.equals(all.get(0)), foreground);
+                continue;
+            }
+            for (int id = 1; id <= group.directories().size(); id++) {
+                foreground.open(
+                        group.definition().apply(id), group.directories().get(id - 1), routes, portAdvice);
+            }
         }
+        if (isNew) {
+            ClusterFile file = isSharded()
+                    ? ClusterFile.forShardedCluster(configServers, groups, buckets)
+                    : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
+            file.writeTo(folder);
+        }
+    }
+
+    /** The data directories of a group, and the definition of its server with a given id. */
+    private record Group(List<Path> directories, IntFunction<ServerDefinition> definition) {
+        boolean hasData() {
+            return directories.stream().anyMatch(directory -> Files.exists(directory.resolve("FORMAT")));
+        }
+    }
+
+    /** The config servers come first. */
+    private List<Group> allGroups(Implementations code) {
+        if (!isSharded()) {
+            List<Address> servers = groups.get(ClusterFile.SINGLE_GID);
+            return List.of(new Group(
+                    directories("kv-", servers),
+                    id -> ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT)));
+        }
+        List<Group> all = new ArrayList<>();
+        all.add(new Group(
+                directories("config-", configServers),
+                id -> ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.BATCHED, buckets)));
+        ShardOptions options = ShardOptions.DEFAULT.withService(ServiceOptions.BATCHED);
+        groups.forEach((gid, servers) -> all.add(new Group(
+                directories("shard-" + gid + "-", servers),
+                id -> ProcessLayers.shardServer(code).define(gid, id, servers, configServers, options))));
+        return all;
+    }
+
+    private List<Path> directories(String prefix, List<Address> servers) {
+        return IntStream.rangeClosed(1, servers.size())
+                .mapToObj(id -> folder.resolve(prefix + id))
+                .toList();
+    }
+
+    /** A single directory of a newer format must not leave the others migrated. */
+    private static void requireKnownFormat(Path directory) {
+        try {
+            LevelDbStorage.requireKnownFormat(directory);
+        } catch (DataDirectoryException e) {
+            throw new CannotRunException(e.getMessage(), e);
+        }
+    }
+
+    /** Servers that are all empty would take themselves for a new group. */
+    private void reportLostGroup(Group group, boolean isEssential, ForegroundServers foreground) {
+        String problem = "the data directories "
+                + Addresses.format(
+                        group.directories().stream().map(Path::getFileName).toList())
+                + " in " + folder + " are missing or empty, so these servers are not started. Put the directories"
+                + " back; to begin anew, delete the whole folder.";
+        if (isEssential) {
+            throw new CannotRunException(problem);
+        }
+        foreground.printError(problem);
+    }
+
+    /** Whether a majority of the config servers, or of the single group, is left after the start. */
+    public boolean canRun(ForegroundServers foreground) {
+        List<Address> servers = isSharded() ? configServers : groups.get(ClusterFile.SINGLE_GID);
+        return 2 * servers.stream().filter(foreground::isRefused).count() < servers.size();
     }
 
     /**

@@ -4,6 +4,8 @@ package io.multiraft.grader.cluster;
 import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.host.HostListener;
+import io.multiraft.host.membership.RefusedException;
+import io.multiraft.host.storage.DiskFullException;
 import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 import io.multiraft.node.TraceEvent;
@@ -73,8 +75,13 @@ final class NodeEventPrinter implements HostListener {
                     + todo.getMessage());
             return;
         }
-        if (cause instanceof WrongNumberOfBucketsException wrong) {
-            err.accept(name + " has stopped: " + wrong.getMessage());
+        if (cause instanceof RefusedException) {
+            err.accept(name + " is refused: " + cause.getMessage());
+            return;
+        }
+        Throwable reason = cause.getCause() instanceof DiskFullException full ? full : cause;
+        if (reason instanceof WrongNumberOfBucketsException || reason instanceof DiskFullException) {
+            err.accept(name + " has stopped: " + reason.getMessage());
             return;
         }
         err.accept(name + " has stopped: " + during + " failed: " + cause

@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
 public final class ShardedStatusQuery {
@@ -37,9 +40,17 @@ public final class ShardedStatusQuery {
      * @param records number of keys; this and {@code bytes} are lower bounds if the group has too many keys to count
      * @param bytes size of keys and values
      * @param note why a transfer is delayed; null if it is not delayed
+     * @param source if the bucket is being pulled, from where; otherwise null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record BucketInfo(int bucket, String status, long version, long records, long bytes, String note) {
+    public record BucketInfo(
+            int bucket,
+            String status,
+            long version,
+            long records,
+            long bytes,
+            String note,
+            @JsonIgnore Source source) {
         private static BucketInfo of(BucketState state) {
             return new BucketInfo(
                     state.getBucket(),
@@ -47,9 +58,15 @@ public final class ShardedStatusQuery {
                     state.getVersion(),
                     state.getRecords(),
                     state.getBytes(),
-                    state.getNote().isEmpty() ? null : state.getNote());
+                    state.getNote().isEmpty() ? null : state.getNote(),
+                    state.getStatus() == BucketStatus.PULLING
+                            ? new Source(state.getFromGid(), state.getFromVersion())
+                            : null);
         }
     }
+
+    /** The previous owner of a bucket, and the version of the configuration with which it lost the bucket. */
+    public record Source(long gid, long version) {}
 
     /**
      * The status of a group. The version and the buckets are queried from its leader, or from the first reachable
@@ -72,7 +89,17 @@ public final class ShardedStatusQuery {
     public record ClusterStatus(
             StatusQuery.GroupStatus configServers, Config config, Map<Long, ShardGroupStatus> groups) {
 
-        /** Whether all servers reply and every group has a leader. */
+        /** A line for each thing that is wrong, which says what to do. */
+        @JsonProperty("problems")
+        public List<String> problems() {
+            return Stream.concat(
+                            Stream.of(configServers), groups.values().stream().map(ShardGroupStatus::servers))
+                    .flatMap(group -> group.problems().stream())
+                    .distinct()
+                    .toList();
+        }
+
+        /** Whether all servers reply, every group has a leader, and nothing else is wrong. */
         @JsonProperty("well")
         public boolean isHealthy() {
             return config != null
@@ -100,34 +127,69 @@ public final class ShardedStatusQuery {
         Config config = queryConfig(configServers);
         Map<Long, ShardGroupStatus> groups = new TreeMap<>();
         if (config != null) {
-            config.groups().forEach((gid, servers) -> groups.put(gid, queryGroup(servers)));
+            config.groups()
+                    .forEach((gid, servers) ->
+                            groups.put(gid, withStuckTransfers(gid, queryGroup(gid, servers), configServers)));
         }
-        return new ClusterStatus(StatusQuery.query(configServers), config, groups);
+        return new ClusterStatus(StatusQuery.examine(StatusQuery.allMembers(configServers)), config, groups);
+    }
+
+    /** Adds a problem for each previous owner that does not answer. It may have left the configuration. */
+    private static ShardGroupStatus withStuckTransfers(long gid, ShardGroupStatus group, List<Address> configServers) {
+        Map<Source, List<Integer>> pulled = new LinkedHashMap<>();
+        group.buckets().stream()
+                .filter(bucket -> bucket.source() != null)
+                .forEach(bucket -> pulled.computeIfAbsent(bucket.source(), source -> new ArrayList<>())
+                        .add(bucket.bucket()));
+        List<String> problems = new ArrayList<>();
+        pulled.forEach((source, buckets) -> {
+            Config old = source.version() > 0 ? queryConfig(configServers, source.version() - 1) : null;
+            List<Address> servers = old == null ? List.of() : old.groups().getOrDefault(source.gid(), List.of());
+            if (!servers.isEmpty()
+                    && StatusQuery.query(servers).servers().stream()
+                            .noneMatch(server -> ChangeCheck.isMember(source.gid(), server))) {
+                problems.add("group " + gid + " waits for "
+                        + (buckets.size() == 1 ? "bucket " + buckets.get(0) : buckets.size() + " buckets")
+                        + " from group " + source.gid() + ", which does not answer at " + Addresses.format(servers)
+                        + ". Start its servers, even if it has left. " + ChangeCheck.WAY_BACK);
+            }
+        });
+        return new ShardGroupStatus(group.servers().withProblems(problems), group.configVersion(), group.buckets());
     }
 
     /** The latest configuration; null if the config servers do not reply within a few seconds. */
     static Config queryConfig(List<Address> configServers) {
+        return queryConfig(configServers, ConfigCommands.LATEST);
+    }
+
+    private static Config queryConfig(List<Address> configServers, long version) {
         try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
-            ConfigResult result = client.execute(ConfigCommands.query(ConfigCommands.LATEST));
+            ConfigResult result = client.execute(ConfigCommands.query(version));
             return result instanceof ConfigResult.Found found ? found.config() : null;
         }
     }
 
-    private static ShardGroupStatus queryGroup(List<Address> servers) {
-        StatusQuery.GroupStatus status = StatusQuery.query(servers);
+    private static ShardGroupStatus queryGroup(long gid, List<Address> servers) {
+        StatusQuery.GroupStatus examined = StatusQuery.examine(servers);
+        Optional<String> wrongAddresses = examined.servers().stream().anyMatch(StatusQuery.ServerStatus::reachable)
+                ? ChangeCheck.findOtherServer(gid, examined.servers())
+                : Optional.of("group " + gid + " does not answer at " + Addresses.format(servers)
+                        + ", so its buckets and their transfers wait. Start its servers");
+        StatusQuery.GroupStatus status =
+                examined.withProblems(wrongAddresses.map(text -> text + ". " + ChangeCheck.WAY_BACK).stream()
+                        .toList());
         Optional<String> serverToQuery = Optional.ofNullable(status.leader())
                 .or(() -> status.servers().stream()
                         .filter(StatusQuery.ServerStatus::reachable)
                         .map(StatusQuery.ServerStatus::address)
                         .findFirst());
         return serverToQuery
-                .map(server -> queryBuckets(status, server))
+                .flatMap(server -> StatusQuery.channelTo(new Address(server)))
+                .map(channel -> queryBuckets(status, channel))
                 .orElseGet(() -> new ShardGroupStatus(status, null, List.of()));
     }
 
-    private static ShardGroupStatus queryBuckets(StatusQuery.GroupStatus group, String server) {
-        ManagedChannel channel =
-                ManagedChannelBuilder.forTarget(server).usePlaintext().build();
+    private static ShardGroupStatus queryBuckets(StatusQuery.GroupStatus group, ManagedChannel channel) {
         try {
             List<BucketInfo> buckets = new ArrayList<>();
             StatusReply reply;

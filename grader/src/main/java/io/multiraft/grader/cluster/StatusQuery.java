@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
+import io.multiraft.host.transport.SocketAddresses;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,10 +19,17 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Queries the status of servers. */
 public final class StatusQuery {
     private static final int TIMEOUT_MILLIS = 5_000;
+
+    /** A follower that lags and does nothing for this long is reported. */
+    private static final Duration STALL_TIME = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private StatusQuery() {}
 
@@ -33,6 +43,9 @@ public final class StatusQuery {
      * @param role leader, follower or candidate
      * @param leader the leader that the server knows of; empty if it knows none
      * @param firstIndex index of the first log entry that is not compacted; {@code lastIndex + 1} if there is none
+     * @param cluster id of the cluster; null until the server is admitted to its group
+     * @param members addresses of all servers of its group; empty if the server runs an earlier release
+     * @param problems what the server refuses or waits for
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ServerStatus(
@@ -48,11 +61,35 @@ public final class StatusQuery {
             Long lastIndex,
             Long diskBytes,
             Long memoryBytes,
-            Long processId) {
+            Long processId,
+            String cluster,
+            List<String> members,
+            @JsonIgnore List<String> problems) {
+
+        /** Whether the server has an empty directory, and does not vote yet. */
+        @JsonIgnore
+        public boolean isWaitingForAdmission() {
+            return reachable && cluster == null && !members.isEmpty();
+        }
 
         private static ServerStatus unreachable(Address address) {
             return new ServerStatus(
-                    address.text(), false, null, null, null, null, null, null, null, null, null, null, null);
+                    address.text(),
+                    false,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null);
         }
 
         private static ServerStatus of(Address address, StatusReply reply) {
@@ -69,7 +106,10 @@ public final class StatusQuery {
                     reply.getLastIndex(),
                     reply.getDiskBytes(),
                     reply.getMemoryBytes(),
-                    reply.getProcessId());
+                    reply.getProcessId(),
+                    reply.getCluster().isEmpty() ? null : reply.getCluster(),
+                    reply.getMembersList(),
+                    reply.getProblemsList());
         }
     }
 
@@ -78,21 +118,33 @@ public final class StatusQuery {
      *
      * @param leader address of the leader with the highest term; null if there is no leader
      * @param servers status of each server
+     * @param problems a line for each thing that is wrong, which says what to do
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record GroupStatus(String leader, List<ServerStatus> servers) {
+    public record GroupStatus(String leader, List<ServerStatus> servers, List<String> problems) {
 
         private static GroupStatus of(List<ServerStatus> servers) {
             Optional<ServerStatus> leader = servers.stream()
                     .filter(each -> each.reachable() && each.role().equals("leader"))
                     .max((one, other) -> Long.compare(one.term(), other.term()));
-            return new GroupStatus(leader.map(ServerStatus::address).orElse(null), servers);
+            return new GroupStatus(
+                    leader.map(ServerStatus::address).orElse(null),
+                    servers,
+                    GroupProblems.of(servers, leader.isPresent()));
         }
 
-        /** Whether all servers are reachable and one of them is the leader. */
+        /** A copy with further problems. */
+        GroupStatus withProblems(List<String> more) {
+            return new GroupStatus(
+                    leader,
+                    servers,
+                    Stream.concat(problems.stream(), more.stream()).toList());
+        }
+
+        /** Whether all servers are reachable, one of them is the leader, and nothing else is wrong. */
         @JsonProperty("well")
         public boolean isHealthy() {
-            return leader != null && servers.stream().allMatch(ServerStatus::reachable);
+            return leader != null && problems.isEmpty();
         }
 
         /**
@@ -103,30 +155,77 @@ public final class StatusQuery {
         public Optional<String> describeMissingLeader(String name) {
             long replying = servers.stream().filter(ServerStatus::reachable).count();
             return leader == null
-                    ? Optional.of("a leader; " + replying + " of " + servers.size() + " " + name + " reply")
+                    ? Optional.of("a leader; "
+                            + GroupProblems.unnamedLeader(servers)
+                                    .orElse(replying + " of " + servers.size() + " " + name + " reply"))
                     : Optional.empty();
         }
     }
 
+    /** All servers of the group, if {@code named} are only some of them and one replies; otherwise {@code named}. */
+    public static List<Address> allMembers(List<Address> named) {
+        return query(named).servers().stream()
+                .filter(server -> server.reachable() && server.members().size() > named.size())
+                .findFirst()
+                .map(server -> server.members().stream().map(Address::new).toList())
+                .orElse(named);
+    }
+
+    /** Like {@link #query}, but also watches followers that lag, for up to a few seconds, to see if they catch up. */
+    public static GroupStatus examine(List<Address> servers) {
+        GroupStatus group = query(servers);
+        Optional<ServerStatus> leader = group.servers().stream()
+                .filter(server -> server.address().equals(group.leader()))
+                .findFirst();
+        return leader.map(found -> group.withProblems(findStalled(found, group.servers())))
+                .orElse(group);
+    }
+
+    private static List<String> findStalled(ServerStatus leader, List<ServerStatus> servers) {
+        List<ServerStatus> suspects = new ArrayList<>(servers);
+        suspects.removeIf(server -> !GroupProblems.isStalled(leader, server, server));
+        long deadline = System.nanoTime() + STALL_TIME.toNanos();
+        while (!suspects.isEmpty() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            suspects.removeIf(before -> !GroupProblems.isStalled(
+                    leader,
+                    before,
+                    query(List.of(new Address(before.address()))).servers().get(0)));
+        }
+        return suspects.stream()
+                .map(server -> GroupProblems.describeStall(leader, server))
+                .toList();
+    }
+
     /** Queries all {@code servers} at once; those that do not reply within a few seconds count as unreachable. */
     public static GroupStatus query(List<Address> servers) {
-        List<ManagedChannel> channels = new ArrayList<>();
-        List<Future<StatusReply>> replies = new ArrayList<>();
-        for (Address server : servers) {
-            ManagedChannel channel = ManagedChannelBuilder.forTarget(server.text())
-                    .usePlaintext()
-                    .build();
-            channels.add(channel);
-            replies.add(StatusServiceGrpc.newFutureStub(channel)
-                    .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .status(StatusRequest.getDefaultInstance()));
-        }
+        List<Optional<ManagedChannel>> channels =
+                servers.stream().map(StatusQuery::channelTo).toList();
+        List<Optional<Future<StatusReply>>> replies = channels.stream()
+                .map(each -> each.map(StatusQuery::askForStatus))
+                .toList();
         List<ServerStatus> statuses = new ArrayList<>();
         for (int i = 0; i < servers.size(); i++) {
-            statuses.add(awaitStatus(servers.get(i), replies.get(i)));
+            Address server = servers.get(i);
+            statuses.add(replies.get(i)
+                    .map(reply -> awaitStatus(server, reply))
+                    .orElseGet(() -> ServerStatus.unreachable(server)));
         }
-        channels.forEach(ManagedChannel::shutdownNow);
+        channels.forEach(each -> each.ifPresent(ManagedChannel::shutdownNow));
         return GroupStatus.of(statuses);
+    }
+
+    /** A direct channel to {@code server}; empty if its host is unknown. */
+    static Optional<ManagedChannel> channelTo(Address server) {
+        return SocketAddresses.tryResolve(server)
+                .map(found ->
+                        NettyChannelBuilder.forAddress(found).usePlaintext().build());
+    }
+
+    private static Future<StatusReply> askForStatus(ManagedChannel channel) {
+        return StatusServiceGrpc.newFutureStub(channel)
+                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .status(StatusRequest.getDefaultInstance());
     }
 
     private static ServerStatus awaitStatus(Address server, Future<StatusReply> reply) {

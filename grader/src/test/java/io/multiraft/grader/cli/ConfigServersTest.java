@@ -3,6 +3,7 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.options.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,6 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ConfigServersTest {
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
+
+    /** Addresses at which nobody listens. */
+    private static final List<String> FREE =
+            LocalCluster.freePorts(6).stream().map(port -> "127.0.0.1:" + port).toList();
+
     /** The configurations in the book's example, indexed by version. */
     private static final List<String> BOOK_EXAMPLE = List.of(
             "{\"Version\":0,\"Buckets\":[0,0,0,0,0,0,0,0,0,0],\"Groups\":{}}",
@@ -48,8 +54,8 @@ class ConfigServersTest {
     private String errors;
 
     private static String exampleVersion(int version, String buckets) {
-        return "{\"Version\":" + version + ",\"Buckets\":[" + buckets
-                + "],\"Groups\":{\"1\":[\"127.0.0.1:6088\",\"127.0.0.1:6089\",\"127.0.0.1:6090\"]}}";
+        return "{\"Version\":" + version + ",\"Buckets\":[" + buckets + "],\"Groups\":{\"1\":[\""
+                + String.join("\",\"", FREE.subList(0, 3)) + "\"]}}";
     }
 
     @BeforeEach
@@ -76,7 +82,7 @@ class ConfigServersTest {
     @Test
     void printsTheExampleOfTheBookAndKeepsAllVersionsWhenServersAreKilled() throws Exception {
         start(1, 2, 3);
-        assertThat(config("join", "1", "127.0.0.1:6088,127.0.0.1:6089,127.0.0.1:6090", "--no-rebalance"))
+        assertThat(config("join", "1", String.join(",", FREE.subList(0, 3)), "--no-rebalance"))
                 .isZero();
         assertThat(printed).isEqualTo("version 1\n");
         for (int bucket = 0; bucket < 5; bucket++) {
@@ -97,7 +103,7 @@ class ConfigServersTest {
         }
         start(1, 2, 3);
         assertAllVersionsExist();
-        assertThat(config("join", "2", "127.0.0.1:7088")).isZero();
+        assertThat(config("join", "2", FREE.get(3))).isZero();
         assertThat(printed).isEqualTo("version 7\n");
     }
 
@@ -111,18 +117,18 @@ class ConfigServersTest {
     @Test
     void printsATableAndOneLineForEachError() throws Exception {
         start(1, 2, 3);
-        assertThat(config("join", "1", "127.0.0.1:1,127.0.0.1:2", "127.0.0.1:3", "2", "127.0.0.1:4"))
+        assertThat(config("join", "1", FREE.get(0) + "," + FREE.get(1), FREE.get(2), "2", FREE.get(3)))
                 .isZero();
-        assertThat(config("join", "7", "127.0.0.1:5", "--no-rebalance")).isZero();
+        assertThat(config("join", "7", FREE.get(4), "--no-rebalance")).isZero();
         assertThat(config("query")).isZero();
         assertThat(printed).isEqualTo("""
             version 2, 10 buckets
             group  owns  buckets  servers
-                1     5  0-4      127.0.0.1:1,127.0.0.1:2,127.0.0.1:3
-                2     5  5-9      127.0.0.1:4
-                7     0  -        127.0.0.1:5
-            """);
-        assertFails(1, "refused: group 1 has joined already", "join", "1", "127.0.0.1:6");
+                1     5  0-4      %s,%s,%s
+                2     5  5-9      %s
+                7     0  -        %s
+            """.formatted(FREE.get(0), FREE.get(1), FREE.get(2), FREE.get(3), FREE.get(4)));
+        assertFails(1, "refused: group 1 has joined already", "join", "1", FREE.get(5));
         assertFails(1, "refused: there is no group 9", "leave", "9");
         assertFails(1, "refused: there is no bucket 10; the buckets are 0 to 9", "move", "10", "1");
         assertFails(1, "there is no version 3", "query", "--version", "3");
@@ -133,7 +139,7 @@ class ConfigServersTest {
                 "join",
                 "4",
                 "5",
-                "127.0.0.1:6");
+                FREE.get(5));
         assertThat(config("leave", "1", "2", "7")).isZero();
         assertThat(config("query")).isZero();
         assertThat(printed).endsWith(" none    10  0-9\n");
@@ -142,12 +148,12 @@ class ConfigServersTest {
     @Test
     void aServerWithADifferentNumberOfBucketsStopsWithAnExplanation() throws Exception {
         start(1, 2);
-        assertThat(config("join", "1", "127.0.0.1:1")).isZero();
+        assertThat(config("join", "1", FREE.get(0))).isZero();
         // first with an empty data directory, then with the state of the cluster
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(startProcess(3, "--buckets", "20").waitFor()).isEqualTo(ExitCode.FAILURE);
             assertThat(Files.readString(outputFile(3, "err")))
-                    .isEqualTo("lab: config 3 has stopped: the cluster has 10 buckets, but this server was started with"
+                    .endsWith("lab: config 3 has stopped: the cluster has 10 buckets, but this server was started with"
                             + " 20; the number of buckets cannot be changed, so start the server with 10\n");
         }
         start(3);

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A process that executes {@code ./lab}, and its output. */
 final class LabProcess implements AutoCloseable {
@@ -33,8 +35,15 @@ final class LabProcess implements AutoCloseable {
      * Starts the program that {@code ./lab} executes, with {@code arguments} and with the class path of the tests.
      */
     static LabProcess start(String... arguments) throws IOException {
+        return start(List.of(), List.of(), List.of(arguments));
+    }
+
+    /** Like {@link #start(String...)}, with options for Java, and with the words of a {@code wrapper} before it. */
+    static LabProcess start(List<String> wrapper, List<String> javaOptions, List<String> arguments) throws IOException {
         List<String> command = command();
-        command.addAll(List.of(arguments));
+        command.addAll(1, javaOptions);
+        command.addAll(0, wrapper);
+        command.addAll(arguments);
         return new LabProcess(new ProcessBuilder(command).start());
     }
 
@@ -47,6 +56,7 @@ final class LabProcess implements AutoCloseable {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         if (Runtime.version().feature() >= 24) {
             command.add("--enable-native-access=ALL-UNNAMED");
+            command.add("--sun-misc-unsafe-memory-access=allow");
         }
         command.addAll(List.of(
                 "-XX:+UseSerialGC",
@@ -87,6 +97,21 @@ final class LabProcess implements AutoCloseable {
         return this;
     }
 
+    /** Waits until a line of either output contains {@code text}, and returns it. Fails if the process ends first. */
+    String awaitLine(String text) throws InterruptedException {
+        while (true) {
+            boolean hasEnded = readers.stream().noneMatch(Thread::isAlive);
+            Optional<String> found = Stream.concat(out().stream(), err().stream())
+                    .filter(line -> line.contains(text))
+                    .findFirst();
+            if (found.isPresent() || hasEnded) {
+                return found.orElseThrow(
+                        () -> new AssertionError("no line contains '" + text + "': " + out + " " + err));
+            }
+            Thread.sleep(20);
+        }
+    }
+
     /** Waits until the process ends, and returns its exit code. */
     int awaitExitCode() {
         try {
@@ -108,7 +133,7 @@ final class LabProcess implements AutoCloseable {
 
     /** Sends SIGKILL and waits until the process has ended. */
     void kill() {
-        process.destroyForcibly();
+        process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the output while it is read
         awaitExitCode();
     }
 

@@ -80,7 +80,8 @@ class RealSystemTest {
         for (LabProcess each : running) {
             assertThat(each.terminate()).isEqualTo(SIGTERM_EXIT);
             assertThat(each.out()).last().asString().startsWith("stopped: kv");
-            assertThat(each.err()).isEmpty();
+            // whether a server has had to wait for the others depends on the speed of the machine
+            assertThat(each.err()).allMatch(line -> line.contains("does not vote until"));
         }
         for (int id = 1; id <= 3; id++) {
             startServer(id, servers);
@@ -161,12 +162,13 @@ class RealSystemTest {
         assertThat(startError(1, servers, data))
                 .isEqualTo("lab: data directory " + data + " is in use by process " + first.pid());
         assertThat(startError(1, servers, folder.resolve("another")))
-                .startsWith("lab: cannot listen on " + servers.get(0) + ": ");
+                .startsWith("lab: cannot listen on " + servers.get(0) + ": ")
+                .contains("--peers", "--port");
         first.terminate();
         assertThat(startError(2, servers, data)).endsWith("belongs to node kv 1, not to node kv 2");
         String marker = Files.readString(data.resolve("FORMAT"));
         Files.writeString(data.resolve("FORMAT"), marker.replaceFirst("version \\d+", "version 99"));
-        assertThat(startError(1, servers, data)).contains("has format 99, but this program supports only format ");
+        assertThat(startError(1, servers, data)).contains("has format 99, but this program supports formats up to ");
         Files.writeString(data.resolve("FORMAT"), marker);
         flipABitOfTheWriteAheadLog(data);
         assertThat(startError(1, servers, data)).contains("data directory " + data + " is corrupt: ");

@@ -7,10 +7,13 @@ import io.grpc.ServiceDescriptor;
 import io.multiraft.host.Host;
 import io.multiraft.host.HostConfig;
 import io.multiraft.host.HostListener;
+import io.multiraft.host.membership.Membership;
+import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.storage.StorageException;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
@@ -39,9 +42,10 @@ public final class Server implements AutoCloseable {
      * @param dataDirectory is created if it does not exist
      * @param routes where to listen and connect, if not at the servers' own addresses
      * @param listener is notified of trace events, failures and dropped messages
-     * @param warnings receives warnings about the data directory for the user, each a single line
+     * @param warnings receives warnings about the data directory and the peers for the user, each a single line
      * @throws DataDirectoryException if the directory cannot be used; the message is a single line for the user
-     * @throws IOException if the server cannot listen; the message is a single line for the user
+     * @throws IOException if the server cannot listen, or if the directory was used with other addresses; the
+     *     message is a single line for the user
      */
     public static Server open(
             ServerDefinition definition,
@@ -51,21 +55,29 @@ public final class Server implements AutoCloseable {
             Consumer<String> warnings)
             throws IOException, DataDirectoryException {
         LevelDbStorage storage = LevelDbStorage.open(dataDirectory, definition.identity(), warnings);
+        Membership membership;
+        try {
+            membership = Membership.open(definition.memberOptions(), storage, dataDirectory, warnings);
+        } catch (RefusedException | StorageException e) {
+            storage.close();
+            throw new IOException(e.getMessage(), e);
+        }
         List<ServiceDescriptor> services = new ArrayList<>(definition.services());
         services.add(StatusServiceGrpc.getServiceDescriptor());
         HostConfig config = HostConfig.server(definition.address(), services.toArray(ServiceDescriptor[]::new))
                 .withListener(listener)
                 .withRoutes(routes)
                 .withPeers(definition.peers());
-        Host host = Host.open(config, storage);
-        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageLatencies()));
+        Host host = Host.open(config, storage, membership);
+        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageLatencies(), membership));
     }
 
     /**
-     * Starts the node as soon as it has contact with its group, at the latest after a second ({@link Host#start}). May
-     * be called only once.
+     * Greets the other members, and starts the node as soon as it has contact with them, at the latest after a few
+     * seconds ({@link Host#start}). May be called only once.
      *
-     * @return the status after the start; fails if the node's code throws, in which case the server has stopped
+     * @return the status after the start; fails if the node's code throws or the other members refuse the server, which
+     *     has then stopped
      */
     public CompletableFuture<StatusReply> start() {
         return host.start(report -> node).thenCompose(started -> status());

@@ -2,12 +2,15 @@
 package io.multiraft.host.server;
 
 import io.grpc.ServiceDescriptor;
+import io.multiraft.host.membership.ConfigLink;
+import io.multiraft.host.membership.MemberOptions;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.raft.RaftStatus;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -21,6 +24,8 @@ import java.util.function.Supplier;
  * @param services the services that any gRPC client can call
  * @param node the server's node, which has not been started yet
  * @param status returns the status of the node's Raft; called on the node's event loop after its start
+ * @param configLink present if the server belongs to a group that owns buckets
+ * @param firstStart whether the user has stated that the server has never been a member of its group
  */
 public record ServerDefinition(
         NodeIdentity identity,
@@ -28,11 +33,38 @@ public record ServerDefinition(
         Set<Address> peers,
         List<ServiceDescriptor> services,
         Node node,
-        Supplier<RaftStatus> status) {
+        Supplier<RaftStatus> status,
+        Optional<ConfigLink> configLink,
+        boolean firstStart) {
 
     public ServerDefinition {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
+    }
+
+    /** Defines a server that has no config servers. */
+    public ServerDefinition(
+            NodeIdentity identity,
+            Address address,
+            Set<Address> peers,
+            List<ServiceDescriptor> services,
+            Node node,
+            Supplier<RaftStatus> status) {
+        this(identity, address, peers, services, node, status, Optional.empty(), false);
+    }
+
+    /** A copy for a server of a group that owns buckets. */
+    public ServerDefinition withConfigLink(ConfigLink link) {
+        return new ServerDefinition(identity, address, peers, services, node, status, Optional.of(link), firstStart);
+    }
+
+    /** A copy with another value of {@link #firstStart}. */
+    public ServerDefinition withFirstStart(boolean isFirstStart) {
+        return new ServerDefinition(identity, address, peers, services, node, status, configLink, isFirstStart);
+    }
+
+    MemberOptions memberOptions() {
+        return new MemberOptions(identity.kind(), address, peers, configLink, firstStart);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.multiraft.host.server;
 import com.google.common.collect.Streams;
 import com.google.common.io.Files;
 import io.multiraft.host.StageLatencies;
+import io.multiraft.host.membership.Membership;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
@@ -25,8 +26,11 @@ final class StatusReportingNode implements Node {
     private final ServerDefinition definition;
     private final Path dataDirectory;
     private final StageLatencies stageLatencies;
+    private final Membership membership;
 
-    StatusReportingNode(ServerDefinition definition, Path dataDirectory, StageLatencies stageLatencies) {
+    StatusReportingNode(
+            ServerDefinition definition, Path dataDirectory, StageLatencies stageLatencies, Membership membership) {
+        this.membership = membership;
         this.definition = definition;
         this.dataDirectory = dataDirectory;
         this.stageLatencies = stageLatencies;
@@ -44,7 +48,8 @@ final class StatusReportingNode implements Node {
     private StatusReply status() {
         RaftStatus raft = definition.status().get();
         Runtime runtime = Runtime.getRuntime();
-        return StatusReply.newBuilder()
+        return membership
+                .describe(StatusReply.newBuilder())
                 .setKind(definition.identity().kind())
                 .setId(definition.identity().id())
                 .setRole(roleOf(raft.role()))

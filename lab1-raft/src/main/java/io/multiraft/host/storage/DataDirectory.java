@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class DataDirectory implements AutoCloseable {
+    /** Name of the directory of LevelDB. */
+    static final String DATABASE = "db";
+
     /**
      * The open lock files of this process, by the real path of their directory. Such a file must not be opened again:
      * closing any of its descriptors would release the lock of the operating system.
@@ -57,6 +60,10 @@ final class DataDirectory implements AutoCloseable {
             }
             requireOwnOrEmpty(path);
             FormatFile.read(path); // refuses a newer format before the lock is written
+            Optional<DiskFullException> shortage = FreeSpace.shortage(path);
+            if (shortage.isPresent()) {
+                throw shortage.get();
+            }
             FileChannel channel = lock(path);
             try {
                 return new DataDirectory(path, identity, channel, checkOrWriteFormatFile(path, identity));
@@ -92,7 +99,7 @@ final class DataDirectory implements AutoCloseable {
 
     /** The directory of LevelDB. */
     Path databasePath() {
-        return path.resolve("db");
+        return path.resolve(DATABASE);
     }
 
     /** The directory of the write-ahead log. */
@@ -169,7 +176,8 @@ final class DataDirectory implements AutoCloseable {
         FileChannel channel = FileChannel.open(
                 path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            FileLock lock = channel.tryLock();
+            // A byte after the content, because on Windows others cannot read what is locked.
+            FileLock lock = channel.tryLock(Long.MAX_VALUE - 1, 1, false);
             if (lock != null) {
                 channel.truncate(0);
                 channel.write(
@@ -207,6 +215,6 @@ final class DataDirectory implements AutoCloseable {
     }
 
     private static String describe(IOException e) {
-        return e.getClass().getSimpleName() + ": " + e.getMessage();
+        return (e instanceof DiskFullException ? "" : e.getClass().getSimpleName() + ": ") + e.getMessage();
     }
 }

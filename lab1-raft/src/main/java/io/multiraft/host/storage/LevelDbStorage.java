@@ -52,6 +52,8 @@ public final class LevelDbStorage implements DurableStorage {
     /** Keyspaces have even numbers; the odd number after each belongs to its sentinel records. */
     private static final int KEYSPACE_NUMBER_STEP = 2;
 
+    private static final long SPACE_CHECK_INTERVAL_NANOS = 100_000_000;
+
     /**
      * The sizes at which the storage flushes.
      *
@@ -99,6 +101,7 @@ public final class LevelDbStorage implements DurableStorage {
     private ChangeList uncommittedChanges = new ChangeList();
     private boolean hasDurableWrites;
     private int lastKeyspaceNumber;
+    private long nextSpaceCheckNanos = System.nanoTime();
 
     private LevelDbStorage(
             DataDirectory directory,
@@ -130,6 +133,18 @@ public final class LevelDbStorage implements DurableStorage {
     public static LevelDbStorage open(Path path, NodeIdentity identity, Consumer<String> warnings)
             throws DataDirectoryException {
         return open(path, identity, warnings, LevelDb.chooseFactory(warnings), Limits.DEFAULT, Background.THREADS);
+    }
+
+    /**
+     * Checks, without writing anything, that the directory {@code path} has a format that this program can open. A
+     * directory that does not exist passes.
+     */
+    public static void requireKnownFormat(Path path) throws DataDirectoryException {
+        try {
+            FormatFile.read(path);
+        } catch (IOException e) {
+            throw new DataDirectoryException(path, "cannot be read: " + e.getMessage(), e);
+        }
     }
 
     /** Opens a storage with a given implementation of LevelDB and given limits. */
@@ -328,6 +343,11 @@ public final class LevelDbStorage implements DurableStorage {
 
     // ---- Reads -----------------------------------------------------------------------------------------------------
 
+    /** Whether there is no keyspace. */
+    boolean isEmpty() {
+        return keyspaceNumbers.isEmpty();
+    }
+
     @Override
     public Optional<ByteString> get(String keyspace, ByteString key) {
         db.requireOpen();
@@ -368,6 +388,23 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public void commit() {
         db.requireOpen();
+        try {
+            checkFreeSpaceIfDue();
+            appendAndFlush();
+        } catch (StorageException e) {
+            FreeSpace.require(directory.path()); // if a full disk is the reason, say so
+            throw e;
+        }
+    }
+
+    private void checkFreeSpaceIfDue() {
+        if (System.nanoTime() - nextSpaceCheckNanos >= 0) {
+            FreeSpace.require(directory.path());
+            nextSpaceCheckNanos = System.nanoTime() + SPACE_CHECK_INTERVAL_NANOS;
+        }
+    }
+
+    private void appendAndFlush() {
         if (unflushedBytes() >= limits.flushBytes() / 3) {
             flushThrottle.turnOff();
         }

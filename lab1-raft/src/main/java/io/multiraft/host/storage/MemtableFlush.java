@@ -71,6 +71,7 @@ final class MemtableFlush {
     }
 
     private void writeBatch() {
+        FreeSpace.require(directory.path());
         db.write(batch);
         directory.syncDatabaseDirectory(); // in case LevelDB has just created a file
         batch.clear();

@@ -14,10 +14,11 @@ import java.util.function.Consumer;
  */
 final class Migrations {
     /** The format that this program writes. */
-    static final int CURRENT_FORMAT = 5;
+    static final int CURRENT_FORMAT = 6;
 
     /** One step for each format that a release has written, oldest first. Formats 1, 2 and 4 were never released. */
-    static final List<Step> STEPS = List.of(new Step(3, 5, Format3Migration::apply));
+    static final List<Step> STEPS =
+            List.of(new Step(3, 5, Format3Migration::apply), new Step(5, 6, IdentityRecord::migrate));
 
     /** Turns data of the format {@code from} into data of the format {@code to}. */
     record Step(int from, int to, Change change) {}

@@ -6,9 +6,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
 import io.multiraft.host.rpc.Frame;
+import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.node.Address;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The server side of {@code HostService.Exchange}: receives the requests of other nodes and sends the replies. */
@@ -17,23 +20,41 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
     /** Header with the address of the node that opened the stream. */
     static final Metadata.Key<String> SENDER = Metadata.Key.of("multiraft-from", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Header with the identity of the server that opened the stream. */
+    static final Metadata.Key<Greeting> GREETING =
+            Metadata.Key.of("multiraft-greeting-bin", ProtoUtils.metadataMarshaller(Greeting.getDefaultInstance()));
+
+    /** The status of a stream that the {@link ConnectionGuard} has refused. */
+    static final Status REFUSED =
+            Status.FAILED_PRECONDITION.withDescription("the two servers are not members of the same cluster");
+
     /** Replies have no deadline of their own: the caller knows when it no longer needs them. */
     private static final long NO_DEADLINE_NANOS = Long.MAX_VALUE / 2;
 
     private final TransportLimits limits;
     private final TransportListener listener;
+    private final ConnectionGuard guard;
     private final Consumer<Runnable> scheduleFlush;
 
     /** Passes requests to {@code listener}; {@code scheduleFlush} runs its argument at the transport's next flush. */
-    ExchangeHandler(TransportLimits limits, TransportListener listener, Consumer<Runnable> scheduleFlush) {
+    ExchangeHandler(
+            TransportLimits limits,
+            TransportListener listener,
+            ConnectionGuard guard,
+            Consumer<Runnable> scheduleFlush) {
         this.limits = limits;
         this.listener = listener;
+        this.guard = guard;
         this.scheduleFlush = scheduleFlush;
     }
 
     @Override
     public ServerCall.Listener<Frame> startCall(ServerCall<Frame, Frame> call, Metadata headers) {
         Address from = UnaryCallHandler.callerOf(headers.get(SENDER), call.getAttributes());
+        if (!guard.accepts(from, Optional.ofNullable(headers.get(GREETING)))) {
+            call.close(REFUSED, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         call.sendHeaders(new Metadata());
         call.request(limits.maxUnhandledFrames());
         listener.peerConnected(from);

@@ -12,9 +12,11 @@ import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -27,11 +29,12 @@ final class PeerConnection {
     private static final long MAX_BACKOFF_MILLIS = 100;
 
     private final Address peer;
-    private final ManagedChannel channel;
+    private final PeerChannel channel;
     private final Supplier<Metadata> headers;
     private final EventLoop loop;
     private final TransportLimits limits;
     private final TransportListener listener;
+    private final ConnectionGuard guard;
     private final SendQueue sendQueue;
 
     private Optional<PeerStream> stream = Optional.empty();
@@ -39,16 +42,22 @@ final class PeerConnection {
     private boolean backingOff;
     private boolean closed;
 
-    /** Creates a connection without a stream. It owns {@code channel} and closes it. */
+    /** True from {@link #connect} until the peer has accepted a stream. */
+    private boolean wantsStream;
+
+    /** Creates a connection without a stream; {@code route} is the address at which the peer is reachable. */
     PeerConnection(
             Address peer,
-            ManagedChannel channel,
+            Address route,
+            Function<InetSocketAddress, ManagedChannel> channelFactory,
             Supplier<Metadata> headers,
             EventLoop loop,
             TransportLimits limits,
-            TransportListener listener) {
+            TransportListener listener,
+            ConnectionGuard guard) {
         this.peer = peer;
-        this.channel = channel;
+        this.channel = new PeerChannel(route, loop, channelFactory, this::endBackoff);
+        this.guard = guard;
         this.headers = headers;
         this.loop = loop;
         this.limits = limits;
@@ -68,16 +77,15 @@ final class PeerConnection {
         }
     }
 
-    /** Opens a stream even if there is nothing to send. Has no effect if there is one, or during the backoff. */
+    /** Opens a stream even if there is nothing to send, and retries until the peer accepts one. */
     void connect() {
-        if (!closed && !backingOff && stream.isEmpty()) {
-            openStream();
-        }
+        wantsStream = true;
+        flush();
     }
 
     /** Sends queued requests until the stream is no longer ready. The rest follows when it is ready again. */
     void flush() {
-        if (closed || backingOff || sendQueue.isEmpty()) {
+        if (closed || backingOff || (sendQueue.isEmpty() && !wantsStream)) {
             return;
         }
         if (stream.isEmpty()) {
@@ -91,11 +99,16 @@ final class PeerConnection {
         closed = true;
         stream.ifPresent(open -> open.call.cancel("the node is stopping", null));
         stream = Optional.empty();
-        channel.shutdownNow();
+        channel.close();
     }
 
     private void openStream() {
-        PeerStream opened = new PeerStream();
+        if (channel.get().isEmpty() || !guard.mayConnect(peer)) {
+            channel.reconnect();
+            backOff();
+            return;
+        }
+        PeerStream opened = new PeerStream(channel.get().orElseThrow());
         stream = Optional.of(opened);
         opened.start();
         runAfterBackoff(() -> opened.retryConnecting());
@@ -111,18 +124,27 @@ final class PeerConnection {
             return;
         }
         stream = Optional.empty();
+        backOff();
+    }
+
+    private void backOff() {
         backingOff = true;
-        runAfterBackoff(() -> {
-            backingOff = false;
-            flush();
-        });
+        runAfterBackoff(this::endBackoff);
+    }
+
+    private void endBackoff() {
+        backingOff = false;
+        flush();
     }
 
     /** A single stream to the peer. */
     private final class PeerStream extends ClientCall.Listener<Frame> {
-        private final ClientCall<Frame, Frame> call =
-                channel.newCall(HostServiceGrpc.getExchangeMethod(), CallOptions.DEFAULT.withWaitForReady());
+        private final ClientCall<Frame, Frame> call;
         private boolean connected;
+
+        PeerStream(ManagedChannel openChannel) {
+            call = openChannel.newCall(HostServiceGrpc.getExchangeMethod(), CallOptions.DEFAULT.withWaitForReady());
+        }
 
         void start() {
             call.start(this, headers.get());
@@ -138,9 +160,14 @@ final class PeerConnection {
             if (!closed
                     && !connected
                     && stream.filter(present -> present == this).isPresent()) {
-                channel.resetConnectBackoff();
+                channel.reconnect();
                 runAfterBackoff(this::retryConnecting);
             }
+        }
+
+        @Override
+        public void onHeaders(Metadata replyHeaders) {
+            wantsStream = false;
         }
 
         @Override
@@ -167,6 +194,9 @@ final class PeerConnection {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            if (status.getCode() == ExchangeHandler.REFUSED.getCode()) {
+                guard.refusedBy(peer);
+            }
             handleClosedStream(this);
         }
     }

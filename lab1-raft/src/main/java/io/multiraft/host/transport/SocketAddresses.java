@@ -2,14 +2,39 @@
 package io.multiraft.host.transport;
 
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.node.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /** Converts addresses of nodes, which have the form {@code host:port}, to socket addresses. */
 public final class SocketAddresses {
+    /** A name server may take many seconds to reply, which an event loop must not wait for. */
+    private static final Executor LOOKUPS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setNameFormat("name lookup %d")
+            .setDaemon(true)
+            .build());
+
     private SocketAddresses() {}
+
+    /** Whether {@code address} has the form {@code host:port}, with a port other than 0. The host may be unknown. */
+    public static boolean isWellFormed(Address address) {
+        try {
+            HostAndPort parsed = HostAndPort.fromString(address.text());
+            return parsed.getPortOrDefault(0) > 0 && parsed.getHost().matches("[^\\s/,;=]+");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Like {@link #tryResolve}, but on another thread. */
+    static CompletableFuture<Optional<InetSocketAddress>> resolveInBackground(Address address) {
+        return CompletableFuture.supplyAsync(() -> tryResolve(address), LOOKUPS);
+    }
 
     /** The socket address; empty if {@code address} is not of the form {@code host:port}, or its host is unknown. */
     public static Optional<InetSocketAddress> tryResolve(Address address) {

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.transport;
 
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.stub.ClientCalls;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
@@ -17,11 +22,16 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,10 +42,15 @@ public final class Transport {
     private static final long KEEP_ALIVE_SECONDS = 10;
     private static final int FLOW_CONTROL_BYTES = 2 << 20;
 
+    /** The header of a stream names all members of the sender's group. */
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+
     private final Routes routes;
     private final EventLoop loop;
     private final TransportLimits limits;
     private final TransportListener listener;
+    private final ConnectionGuard guard;
+    private final Set<ManagedChannel> temporaryChannels = new HashSet<>();
     private final Map<Address, PeerConnection> connections = new HashMap<>();
     private final List<Runnable> pendingFlushes = new ArrayList<>();
     private Optional<Server> server = Optional.empty();
@@ -50,6 +65,18 @@ public final class Transport {
      * @param routes where to listen and connect, if that differs from the nodes' addresses
      */
     public Transport(Address self, Routes routes, EventLoop loop, TransportLimits limits, TransportListener listener) {
+        this(self, routes, loop, limits, listener, ConnectionGuard.OPEN);
+    }
+
+    /** Creates a transport that has only those streams that {@code guard} allows. */
+    public Transport(
+            Address self,
+            Routes routes,
+            EventLoop loop,
+            TransportLimits limits,
+            TransportListener listener,
+            ConnectionGuard guard) {
+        this.guard = guard;
         this.self = self;
         this.routes = routes;
         this.loop = loop;
@@ -72,6 +99,7 @@ public final class Transport {
                 .workerEventLoopGroup(loop)
                 .directExecutor()
                 .maxInboundMessageSize(limits.maxMessageBytes() + limits.maxFrameBytes())
+                .maxInboundMetadataSize(MAX_HEADER_BYTES)
                 .flowControlWindow(FLOW_CONTROL_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -80,7 +108,8 @@ public final class Transport {
         UnaryCallHandler unaryHandler = new UnaryCallHandler(limits, listener, loop);
         services.forEach(service -> builder.addService(unaryHandler.definitionOf(service)));
         builder.addService(exchangeService());
-        builder.addService(ProtoReflectionServiceV1.newInstance());
+        builder.addServices(guard.services());
+        addReflection(builder);
         Server started;
         try {
             started = builder.build().start();
@@ -95,10 +124,17 @@ public final class Transport {
         return bound;
     }
 
+    @SuppressWarnings("deprecation") // older clients only know the version v1alpha
+    private static void addReflection(NettyServerBuilder builder) {
+        builder.addService(ProtoReflectionServiceV1.newInstance());
+        builder.addService(io.grpc.protobuf.services.ProtoReflectionService.newInstance());
+    }
+
     private ServerServiceDefinition exchangeService() {
         return ServerServiceDefinition.builder(HostServiceGrpc.getServiceDescriptor())
                 .addMethod(
-                        HostServiceGrpc.getExchangeMethod(), new ExchangeHandler(limits, listener, pendingFlushes::add))
+                        HostServiceGrpc.getExchangeMethod(),
+                        new ExchangeHandler(limits, listener, guard, pendingFlushes::add))
                 .build();
     }
 
@@ -112,7 +148,7 @@ public final class Transport {
 
     /**
      * Queues a request for the next {@link #flush}. Drops it if it is too large, if the queue for this receiver is
-     * full, or if {@code to} cannot be resolved.
+     * full, or if {@code to} is not of the form {@code host:port}.
      *
      * @param callId identifies the call; the reply carries the same id
      * @param timeoutMicros time from now after which a reply is ignored; the request is dropped if it is still queued
@@ -124,7 +160,7 @@ public final class Transport {
         }
         Optional<PeerConnection> connection = connectionTo(to);
         if (connection.isEmpty()) {
-            listener.messageDropped(to, method, "the address is not of the form host:port, or its host is unknown");
+            listener.messageDropped(to, method, "the address is not of the form host:port");
             return;
         }
         connection
@@ -139,17 +175,59 @@ public final class Transport {
         }
     }
 
-    /** The connection to {@code peer}, which is created if necessary; empty if its address cannot be resolved. */
+    /** The connection to {@code peer}, which is created if necessary; empty if its address is malformed. */
     private Optional<PeerConnection> connectionTo(Address peer) {
         PeerConnection known = connections.get(peer);
         if (known != null) {
             return Optional.of(known);
         }
-        Optional<PeerConnection> created = SocketAddresses.tryResolve(routes.routeTo(peer))
-                .map(socketAddress ->
-                        new PeerConnection(peer, channelTo(socketAddress), this::headers, loop, limits, listener));
+        Optional<PeerConnection> created = Optional.of(routes.routeTo(peer))
+                .filter(SocketAddresses::isWellFormed)
+                .map(route -> new PeerConnection(
+                        peer, route, this::channelTo, () -> headers(peer), loop, limits, listener, guard));
         created.ifPresent(connection -> connections.put(peer, connection));
         return created;
+    }
+
+    /**
+     * Calls a unary method on a connection of its own. A failure therefore describes the state of the receiver now, and
+     * not that of an earlier attempt. The guard is not asked.
+     */
+    public <Q, R> CompletableFuture<R> callOnNewConnection(
+            Address to, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return SocketAddresses.resolveInBackground(routes.routeTo(to))
+                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenComposeAsync(
+                        found -> closed || found.isEmpty()
+                                ? CompletableFuture.failedFuture(new UnknownHostException(to.text()))
+                                : callAndClose(channelTo(found.get()), method, request, timeout),
+                        loop);
+    }
+
+    private <Q, R> CompletableFuture<R> callAndClose(
+            ManagedChannel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        temporaryChannels.add(channel);
+        CompletableFuture<R> result = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        FutureCallback<R> callback = new FutureCallback<>() {
+            @Override
+            public void onSuccess(R reply) {
+                result.complete(reply);
+            }
+
+            @Override
+            public void onFailure(Throwable error) {
+                result.completeExceptionally(error);
+            }
+        };
+        Futures.addCallback(
+                ClientCalls.futureUnaryCall(channel.newCall(method, options), request), callback, Runnable::run);
+        return result.whenCompleteAsync(
+                (reply, error) -> {
+                    temporaryChannels.remove(channel);
+                    channel.shutdownNow();
+                },
+                loop);
     }
 
     /** Sends the queued messages. Those to the same peer or client share a frame, unless it would be too large. */
@@ -173,9 +251,10 @@ public final class Transport {
                 .build();
     }
 
-    private Metadata headers() {
+    private Metadata headers(Address peer) {
         Metadata headers = new Metadata();
         headers.put(ExchangeHandler.SENDER, self.text());
+        guard.greetingFor(peer).ifPresent(greeting -> headers.put(ExchangeHandler.GREETING, greeting));
         return headers;
     }
 
@@ -184,6 +263,7 @@ public final class Transport {
         closed = true;
         server.ifPresent(Server::shutdownNow);
         connections.values().forEach(PeerConnection::close);
+        List.copyOf(temporaryChannels).forEach(ManagedChannel::shutdownNow);
         connections.clear();
         pendingFlushes.clear();
     }

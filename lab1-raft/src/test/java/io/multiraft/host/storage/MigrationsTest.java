@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.host.rpc.Identity;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
 import java.io.IOException;
@@ -101,6 +102,27 @@ class MigrationsTest {
                     .as("older programs must refuse a directory that has been written to")
                     .contains("version " + Migrations.CURRENT_FORMAT);
             assertWhole(copy);
+        }
+    }
+
+    @Test
+    void aMigratedDirectoryIsAMemberAndKeepsItsIdentity() throws Exception {
+        Identity first = identityOf(folder);
+        assertThat(first.getMigrated()).isTrue();
+        assertThat(first.getCluster()).isNotEmpty();
+        assertThat(identityOf(folder)).isEqualTo(first);
+    }
+
+    @Test
+    void anOldDirectoryWithoutDataIsNoMember() throws Exception {
+        Path empty = Files.createDirectory(parent.resolve("empty"));
+        Files.writeString(empty.resolve("FORMAT"), "multi-raft data directory\nversion 5\nnode shard 1-1\n");
+        assertThat(identityOf(empty).getCluster()).isEmpty();
+    }
+
+    private Identity identityOf(Path directory) throws DataDirectoryException {
+        try (LevelDbStorage storage = LevelDbStorage.open(directory, SELF, notices::add)) {
+            return IdentityRecord.readOrCreate(storage);
         }
     }
 

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
         headerHeading = "Example: ./lab cluster status" + ClusterCommand.NEEDS_CLUSTER,
         description =
                 "Show role, term, log and storage of each server of a running cluster; for a sharded cluster, also"
-                        + " the buckets of each group and their transfers. The exit code is 0 if all servers reply and"
-                        + " every group has a leader, otherwise 1.",
+                        + " the buckets of each group and their transfers. Says what is wrong and what to do; the"
+                        + " exit code is 0 if nothing is wrong, otherwise 1.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ClusterStatusCommand implements Callable<Integer> {
@@ -70,7 +70,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
             isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
         } else {
             List<Address> servers = ((Destination.SingleGroup) target).servers();
-            StatusQuery.GroupStatus found = poll(() -> StatusQuery.query(servers), StatusQuery.GroupStatus::isHealthy);
+            StatusQuery.GroupStatus found =
+                    poll(() -> StatusQuery.examine(servers), StatusQuery.GroupStatus::isHealthy);
             show(found);
             isSuccessful = found.isHealthy();
         }
@@ -97,6 +98,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
         } else {
             printHeader();
             print(group);
+            printProblems(group.problems());
         }
     }
 
@@ -115,6 +117,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
             out.println(ConfigTable.format(cluster.config()));
             cluster.groups().forEach((gid, group) -> print(gid, group));
         }
+        printProblems(cluster.problems());
+    }
+
+    private void printProblems(List<String> problems) {
+        problems.forEach(problem -> out.println("problem: " + problem));
     }
 
     private void printHeader() {
@@ -127,7 +134,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 line(
                         each.server(),
                         each.address(),
-                        each.role(),
+                        each.isWaitingForAdmission() ? "empty" : each.role(),
                         each.term(),
                         each.commitIndex(),
                         each.lastApplied(),

@@ -2,14 +2,17 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.options.AllLayerOptions;
-import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
+import io.multiraft.host.transport.Routes;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -73,6 +76,13 @@ final class ClusterUpCommand implements Callable<Integer> {
                     + " Default: " + DEFAULT_PORT + ", or as in the last start.")
     private Integer port;
 
+    @Option(
+            names = "--route",
+            paramLabel = "PEER=HOST:PORT",
+            description =
+                    "Connect to the server PEER through another address, for example because its group has joined with a wrong one. Can be repeated.")
+    private List<String> routes = List.of();
+
     @Option(names = "--trace", description = "Print all trace events of the nodes.")
     private boolean trace;
 
@@ -93,7 +103,7 @@ final class ClusterUpCommand implements Callable<Integer> {
             print("  ./lab kv put greeting hello" + (data == null ? "" : " --data " + data));
             foreground.awaitStopped();
         }
-        return ExitCode.FAILURE; // servers stop only if they fail, or if the process is already exiting
+        return foreground.exitCode(); // servers stop only if they fail, or if the process is already exiting
     }
 
     private static void check(String option, Integer value, int min, int max) {
@@ -110,8 +120,9 @@ final class ClusterUpCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "this cluster is a single group of lab 2, which has no buckets: omit --buckets");
         }
-        cluster.open(layers.loadRunnable(cluster.layers(), this::printNotice), foreground);
-        if (!foreground.start()) {
+        Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
+        cluster.open(layers.loadRunnable(cluster.layers(), this::printNotice), foreground, parsedRoutes);
+        if (!foreground.start() || !cluster.canRun(foreground)) {
             return false;
         }
         if (cluster.isSharded()) {

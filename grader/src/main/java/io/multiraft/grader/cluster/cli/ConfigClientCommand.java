@@ -7,9 +7,11 @@ import io.multiraft.config.ConfigJson;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.Join;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
@@ -49,6 +51,10 @@ public final class ConfigClientCommand {
             if (servers.isEmpty()) {
                 throw new IllegalArgumentException(
                         "group " + gid + " has no server addresses: write GID HOST:PORT,… for each group");
+            }
+            Optional<String> mistake = ChangeCheck.findWrongAddress(gid, servers);
+            if (mistake.isPresent()) {
+                return runner.refuse(mistake.get());
             }
             join.addGroups(ConfigEncoding.encodeGroup(gid, servers));
         }

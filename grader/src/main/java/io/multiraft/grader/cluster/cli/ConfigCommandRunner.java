@@ -2,10 +2,12 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.options.ExitCode;
@@ -50,7 +52,10 @@ final class ConfigCommandRunner {
             defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeout;
 
-    /** Executes a command that changes the configuration and prints the new version. Returns the exit code. */
+    /**
+     * Executes a command that changes the configuration, prints the new version, and warns of groups that do not answer.
+     * Returns the exit code.
+     */
     int change(ConfigCommand command) {
         return execute(command, config -> "");
     }
@@ -65,10 +70,27 @@ final class ConfigCommandRunner {
             ConfigResult result = WaitingNotice.execute(
                     () -> client.execute(command),
                     timeout,
-                    () -> StatusQuery.query(configServers).describeMissingLeader("config servers"),
+                    () -> StatusQuery.query(StatusQuery.allMembers(configServers))
+                            .describeMissingLeader("config servers"),
                     this::printError);
-            return print(result, command, format);
+            int exitCode = print(result, command, format);
+            if (result instanceof ConfigResult.Changed changed) {
+                warnOfSilentGroups(client, changed.version());
+            }
+            return exitCode;
         }
+    }
+
+    private void warnOfSilentGroups(BlockingConfigClient client, long version) {
+        if (client.execute(ConfigCommands.query(version - 1)) instanceof ConfigResult.Found before
+                && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
+            ChangeCheck.warnings(before.config(), after.config()).forEach(line -> printError("warning: " + line));
+        }
+    }
+
+    /** Reports a change that was not sent. Returns the exit code. */
+    int refuse(String reason) {
+        return printError("refused: " + reason + "; nothing was changed");
     }
 
     private List<Address> addresses() {

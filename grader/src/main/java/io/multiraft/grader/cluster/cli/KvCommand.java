@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Reads and writes keys of a running cluster. */
@@ -29,8 +30,14 @@ public final class KvCommand {
             description = "Print the value of a key. The exit code is 1 if the key does not exist.",
             mixinStandardHelpOptions = true,
             sortOptions = false)
-    int get(@Parameters(paramLabel = "KEY", description = KEY) String key, @Mixin KvCommandRunner runner) {
-        return runner.execute(Operation.GET, key, ByteString.EMPTY);
+    int get(
+            @Parameters(paramLabel = "KEY", description = KEY) String key,
+            @Option(
+                            names = "--raw",
+                            description = "Print exactly the bytes of the value, without a newline after them.")
+                    boolean raw,
+            @Mixin KvCommandRunner runner) {
+        return runner.get(key, raw);
     }
 
     @Command(

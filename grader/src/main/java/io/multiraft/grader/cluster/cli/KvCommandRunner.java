@@ -37,6 +37,14 @@ final class KvCommandRunner {
     @Mixin
     private ClientLayerOptions layers;
 
+    private boolean printsNewline = true;
+
+    /** Prints the value of a key; without a newline if {@code raw}. Returns the exit code. */
+    int get(String key, boolean raw) {
+        printsNewline = !raw;
+        return execute(Operation.GET, key, ByteString.EMPTY);
+    }
+
     /** Executes a command and prints its result. Returns the exit code. */
     int execute(Operation operation, String key, ByteString value) {
         if (timeoutSeconds < 1) {
@@ -64,8 +72,13 @@ final class KvCommandRunner {
             PrintStream out = System.out; // a byte stream, so that the value is printed unchanged
             byte[] bytes = found.value().toByteArray();
             out.write(bytes, 0, bytes.length);
-            out.println();
-            out.flush();
+            if (printsNewline) {
+                out.println();
+            }
+            if (out.checkError()) { // also flushes
+                printError("the value could not be written completely to standard output");
+                return ExitCode.FAILURE;
+            }
             return ExitCode.OK;
         } else if (result instanceof KvResult.NoSuchKey) {
             printError("no such key: " + key);

@@ -92,7 +92,7 @@ public final class ServerCommand {
         }
         int id = server.id();
         List<Address> peers = server.peers();
-        List<Address> configServers = Addresses.parse("--config", config);
+        List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
         Implementations code = layers.loadRunnable(ProcessLayers.SHARD_SERVER, server::printNotice);
         ShardOptions options = ShardOptions.DEFAULT.withService(server.serviceOptions());
         return server.run(ProcessLayers.shardServer(code).define(gid, id, peers, configServers, options));

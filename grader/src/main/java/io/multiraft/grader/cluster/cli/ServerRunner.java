@@ -11,9 +11,7 @@ import io.multiraft.service.ServiceOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +38,7 @@ final class ServerRunner {
             paramLabel = "HOST:PORT,…",
             required = true,
             description =
-                    "Addresses of all servers of the group, including this one, in the same order for every server.")
+                    "Addresses of all servers of the group, including this one, in the same order for every server. They cannot be changed later.")
     private String peers;
 
     @Option(
@@ -63,6 +61,12 @@ final class ServerRunner {
             paramLabel = "PEER=HOST:PORT",
             description = "Connect to the server PEER through another address. Can be repeated.")
     private List<String> routes = List.of();
+
+    @Option(
+            names = "--first-start",
+            description = "State that this server has never run in its group, so that it need not wait for stopped"
+                    + " members to confirm it. Never use this for a server that has lost its data directory.")
+    private boolean firstStart;
 
     @Option(
             names = "--until-eof",
@@ -89,7 +93,7 @@ final class ServerRunner {
 
     /** Addresses of all servers of the group. */
     List<Address> peers() {
-        return Addresses.parse("--peers", peers);
+        return Addresses.parseWithoutLookup("--peers", peers);
     }
 
     /** Options of the replicated service. */
@@ -105,23 +109,9 @@ final class ServerRunner {
         spec.commandLine().getErr().println("lab: " + line);
     }
 
-    private Map<Address, Address> parseRoutes() {
-        Map<Address, Address> addresses = new LinkedHashMap<>();
-        for (String route : routes) {
-            String[] parts = route.split("=", -1);
-            if (parts.length != 2) {
-                throw new IllegalArgumentException("--route must have the form PEER=HOST:PORT, not '" + route + "'");
-            }
-            addresses.put(
-                    Addresses.parse("--route", parts[0]).get(0),
-                    Addresses.parse("--route", parts[1]).get(0));
-        }
-        return addresses;
-    }
-
     /** Like {@link #run}, for a server that connects only to its peers: other routes are not allowed. */
     int runWithPeersOnly(ServerDefinition definition) {
-        for (Address peer : parseRoutes().keySet()) {
+        for (Address peer : Addresses.parseRoutes(routes).keySet()) {
             if (!peers().contains(peer)) {
                 throw new IllegalArgumentException(
                         "--route " + peer + "=… has no effect, because " + peer + " is not in --peers");
@@ -132,17 +122,22 @@ final class ServerRunner {
 
     /** Runs a server until it stops, and returns the exit code. */
     int run(ServerDefinition definition) {
-        Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), parseRoutes());
+        Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
         ForegroundServers foreground = new ForegroundServers(
                 spec.commandLine().getOut(), spec.commandLine().getErr(), trace);
-        foreground.open(definition, data, parsedRoutes);
+        foreground.open(definition.withFirstStart(firstStart), data, parsedRoutes);
+        definition.peers().stream()
+                .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
+                .sorted()
+                .forEach(peer -> printNotice(
+                        "the host of " + peer + " is unknown; it will be looked up again until it can be reached"));
         if (untilEof) {
             exitAtEndOfInput();
         }
         if (foreground.start()) {
             foreground.awaitStopped();
         }
-        return ExitCode.FAILURE; // a server stops only if it fails, or if the process is already exiting
+        return foreground.exitCode(); // a server stops only if it fails, or if the process is already exiting
     }
 
     /** Ends this process as soon as standard input ends or fails. Returns immediately. */

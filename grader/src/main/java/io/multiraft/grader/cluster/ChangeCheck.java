@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import io.multiraft.config.Config;
+import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import io.multiraft.node.Address;
+import io.multiraft.shard.ShardLayers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Asks the groups that a change of the configuration concerns. A group need not run when it joins, so silence is only
+ * a reason for a warning.
+ */
+public final class ChangeCheck {
+    /** Where the user reads how to undo a join with a wrong address. */
+    static final String WAY_BACK = "If an address is wrong, see 'A group has joined with a wrong address' in"
+            + " docs/running.md; no data is lost.";
+
+    private ChangeCheck() {}
+
+    /** Why {@code servers} cannot be the group {@code gid}, if those that reply show it. */
+    public static Optional<String> findWrongAddress(long gid, List<Address> servers) {
+        List<ServerStatus> statuses = StatusQuery.query(servers).servers();
+        return findOtherServer(gid, statuses).or(() -> findNonMember(gid, statuses));
+    }
+
+    /** Describes a server that replies, but does not belong to the group {@code gid}. */
+    static Optional<String> findOtherServer(long gid, List<ServerStatus> servers) {
+        return servers.stream()
+                .filter(each -> each.reachable() && !isMember(gid, each))
+                .findFirst()
+                .map(other -> other.address() + " is the server '" + other.server()
+                        + "', which does not belong to group " + gid);
+    }
+
+    /** Whether {@code server} has replied as a member of the group {@code gid}. */
+    static boolean isMember(long gid, ServerStatus server) {
+        return server.reachable() && server.server().startsWith(ShardLayers.KIND + " " + gid + "-");
+    }
+
+    private static Optional<String> findNonMember(long gid, List<ServerStatus> servers) {
+        return servers.stream()
+                .filter(each -> each.reachable() && each.members().contains(each.address()))
+                .findFirst()
+                .flatMap(member -> servers.stream()
+                        .filter(each -> !each.reachable() && !member.members().contains(each.address()))
+                        .findFirst()
+                        .map(silent -> "nobody answers at " + silent.address() + ", and the servers of group " + gid
+                                + " are " + Addresses.format(member.members())));
+    }
+
+    /** A line for each group that has joined, or must transfer buckets, but does not answer. */
+    public static List<String> warnings(Config before, Config after) {
+        List<String> warnings = new ArrayList<>();
+        concernedGroups(before, after).forEach((gid, servers) -> {
+            List<String> silent = StatusQuery.query(servers).servers().stream()
+                    .filter(each -> !each.reachable())
+                    .map(ServerStatus::address)
+                    .toList();
+            boolean lacksMajority = 2 * silent.size() >= servers.size();
+            if (!silent.isEmpty() && (lacksMajority || !before.groups().containsKey(gid))) {
+                warnings.add("nobody answers at " + Addresses.format(silent) + " (group " + gid + "). "
+                        + (lacksMajority ? "Buckets that move to or from this group wait until it runs. " : "")
+                        + WAY_BACK);
+            }
+        });
+        return warnings;
+    }
+
+    private static SortedMap<Long, List<Address>> concernedGroups(Config before, Config after) {
+        SortedMap<Long, List<Address>> concerned = new TreeMap<>(after.groups());
+        concerned.keySet().removeAll(before.groups().keySet());
+        for (int bucket = 0; bucket < after.buckets().size(); bucket++) {
+            if (!before.buckets().get(bucket).equals(after.buckets().get(bucket))) {
+                addOwner(concerned, before, bucket);
+                addOwner(concerned, after, bucket);
+            }
+        }
+        return concerned;
+    }
+
+    private static void addOwner(Map<Long, List<Address>> groups, Config config, int bucket) {
+        long gid = config.buckets().get(bucket);
+        if (config.groups().containsKey(gid)) {
+            groups.put(gid, config.groups().get(gid));
+        }
+    }
+}

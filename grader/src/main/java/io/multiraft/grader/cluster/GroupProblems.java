@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds what is wrong with a group in the status of its servers. Each problem is a line that says what to do. */
+final class GroupProblems {
+    private GroupProblems() {}
+
+    /** The problems that a single query shows. */
+    static List<String> of(List<ServerStatus> servers, boolean hasLeader) {
+        List<ServerStatus> replying =
+                servers.stream().filter(ServerStatus::reachable).toList();
+        Set<String> problems = new LinkedHashSet<>();
+        replying.forEach(server -> problems.addAll(server.problems()));
+        if (problems.isEmpty()) {
+            mixedClusters(replying).ifPresent(problems::add);
+        }
+        for (ServerStatus server : servers) {
+            if (!server.reachable()) {
+                problems.add(server.address() + " does not reply. Start it; if it has stopped by itself, its last line"
+                        + " of output says why.");
+            } else if (server.isWaitingForAdmission() && server.problems().isEmpty()) {
+                problems.add("the data directory of " + server.address() + " is empty, so this server does not vote"
+                        + " yet. Start all servers of its group.");
+            }
+        }
+        if (!hasLeader && !replying.isEmpty()) {
+            problems.add(unnamedLeader(servers)
+                    .map(leader -> leader + ".")
+                    .orElse("the group of " + replying.get(0).address() + " has no leader. It needs a majority of"
+                            + " servers that reach each other."));
+        }
+        return new ArrayList<>(problems);
+    }
+
+    private static Optional<String> mixedClusters(List<ServerStatus> replying) {
+        List<ServerStatus> admitted =
+                replying.stream().filter(server -> server.cluster() != null).toList();
+        return admitted.stream()
+                .filter(server -> !server.cluster().equals(admitted.get(0).cluster()))
+                .findFirst()
+                .map(other -> admitted.get(0).address() + " belongs to cluster "
+                        + admitted.get(0).cluster() + ", but " + other.address() + " belongs to cluster "
+                        + other.cluster() + ". Check the addresses and the data directories.");
+    }
+
+    /** Describes the leader, if a server follows one that the user has not named. */
+    static Optional<String> unnamedLeader(List<ServerStatus> servers) {
+        return servers.stream()
+                .filter(server -> server.reachable() && server.members().size() > servers.size())
+                .filter(server -> !server.leader().isEmpty())
+                .filter(server ->
+                        servers.stream().noneMatch(each -> each.address().equals(server.leader())))
+                .findFirst()
+                .map(server -> "the leader " + server.leader() + " is not among the given addresses; name all servers: "
+                        + Addresses.format(server.members()));
+    }
+
+    /**
+     * Whether a follower lacked committed entries at the time of {@code before}, and has done nothing since. A follower
+     * that receives a snapshot applies nothing, but its files grow.
+     */
+    static boolean isStalled(ServerStatus leader, ServerStatus before, ServerStatus now) {
+        return before.reachable()
+                && now.reachable()
+                && !now.isWaitingForAdmission()
+                && now.lastApplied() < leader.commitIndex()
+                && now.lastApplied().equals(before.lastApplied())
+                && now.lastIndex().equals(before.lastIndex())
+                && now.diskBytes() <= before.diskBytes();
+    }
+
+    /** The problem of a follower that {@linkplain #isStalled is stalled}. */
+    static String describeStall(ServerStatus leader, ServerStatus follower) {
+        return follower.address() + " makes no progress: it has applied the log up to index " + follower.lastApplied()
+                + ", but the leader " + leader.address() + " has committed it up to " + leader.commitIndex()
+                + ". Check that the leader can reach it, and look at its output; restarting the leader may help.";
+    }
+}

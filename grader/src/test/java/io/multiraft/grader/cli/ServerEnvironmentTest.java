@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static io.multiraft.grader.cli.RealServers.awaitProblem;
+import static io.multiraft.grader.cli.RealServers.freeAddresses;
+import static io.multiraft.grader.cli.RealServers.lab;
+import static io.multiraft.grader.cli.RealServers.outputOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.reflection.v1alpha.ServerReflectionGrpc;
+import io.grpc.reflection.v1alpha.ServerReflectionRequest;
+import io.grpc.reflection.v1alpha.ServerReflectionResponse;
+import io.grpc.stub.BlockingClientCall;
+import io.multiraft.grader.options.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Server processes on a machine that lets them down: unknown host names, a full disk, flipped bits. */
+@Timeout(300)
+class ServerEnvironmentTest {
+    @TempDir
+    private Path folder;
+
+    @RegisterExtension
+    private final RealServers servers = new RealServers();
+
+    private final List<String> addresses = freeAddresses(3);
+    private final String singleServer = "server kv --id 1 --peers " + addresses.get(0);
+    private final String atServer = " --impl reference --servers " + addresses.get(0);
+
+    @Test
+    void valuesAreStoredAsTypedAndAKilledServerLeavesOnlyItsData() throws Exception {
+        Path temporary = Files.createDirectory(folder.resolve("tmp"));
+        Path data = folder.resolve("data");
+        LabProcess server = servers.start(List.of(), List.of("-Djava.io.tmpdir=" + temporary), singleServer, data);
+        outputOf("kv put key value" + atServer);
+        assertThat(outputOf("kv get --raw key" + atServer)).isEqualTo("value");
+        assertThat(servicesByOldReflection()).contains("KvService");
+
+        // the sectors of zeros make the record look as if it had not been written completely
+        outputOf("kv put last" + atServer, "MARK" + "\0".repeat(2_000));
+        server.kill();
+        if (!OS.WINDOWS.isCurrentOs()) {
+            assertThat(temporary).isEmptyDirectory();
+        }
+        damageLastRecord(data);
+        LabCommand restart = lab(singleServer + " --impl reference", "--data", data.toString());
+        assertThat(restart.exitCode()).isEqualTo(ExitCode.CANNOT_START);
+        assertThat(restart.err()).contains("is corrupt", "invalid checksum").hasLineCount(1);
+    }
+
+    @SuppressWarnings("deprecation") // the version that older clients use
+    private String servicesByOldReflection() throws Exception {
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(addresses.get(0)).usePlaintext().build();
+        try {
+            BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> call =
+                    ServerReflectionGrpc.newBlockingV2Stub(channel).serverReflectionInfo();
+            call.write(ServerReflectionRequest.newBuilder().setListServices("").build());
+            return call.read().toString();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static void damageLastRecord(Path data) throws IOException {
+        Path segment;
+        try (Stream<Path> files = Files.list(data.resolve("log"))) {
+            segment = files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("MARK")] ^= 1;
+        Files.write(segment, bytes);
+    }
+
+    @Test
+    void aHostNameIsResolvedAgainAndAFollowerThatIsCutOffIsReported() throws Exception {
+        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
+        List<String> names = List.of("-Djdk.net.hosts.file=" + hosts);
+        String peers = String.join(",", addresses);
+        String viaName = " --route " + addresses.get(2) + "=" + addresses.get(2).replace("127.0.0.1", "three");
+        LabProcess one =
+                servers.start(List.of(), names, "server kv --id 1 --peers " + peers + viaName, folder.resolve("1"));
+        servers.start(List.of(), names, "server kv --id 2 --peers " + peers + viaName, folder.resolve("2"));
+        assertThat(one.awaitLine("is unknown")).contains(addresses.get(2));
+        outputOf("kv put k v --impl reference --servers " + peers);
+
+        // the leader cannot reach it, and its own log is too short to win an election
+        servers.start("server kv --id 3 --peers " + peers, folder.resolve("3"));
+        awaitProblem(addresses.get(2) + " makes no progress", "--servers", peers);
+        Files.writeString(hosts, "127.0.0.1 three\n");
+        outputOf("cluster status --wait 120 --servers " + peers);
+    }
+
+    @Test
+    void aServerStartsAlthoughAHostInItsPeersIsUnknown() throws Exception {
+        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
+        String peers = addresses.get(0) + "," + addresses.get(1).replace("127.0.0.1", "two");
+        servers.start(
+                        List.of(),
+                        List.of("-Djdk.net.hosts.file=" + hosts),
+                        "server kv --id 1 --peers " + peers,
+                        folder.resolve("1"))
+                .awaitReady();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFullDiskStopsTheServerWithOneLineAndLosesNothing() throws Exception {
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        assumeTrue(canMount(disk), "needs a mount namespace of its own");
+        Path saved = folder.resolve("saved");
+        // the small disk exists only for this shell, which saves the data when the server has stopped
+        String script = "disk=$1 saved=$2; shift 2; mount -t tmpfs -o size=28m tmpfs \"$disk\" && \"$@\"; code=$?;"
+                + " cp -R \"$disk/data\" \"$saved\"; exit $code";
+        List<String> wrapper = List.of("unshare", "-rm", "sh", "-c", script, "sh", disk.toString(), saved.toString());
+        LabProcess server = servers.start(wrapper, List.of(), singleServer + " --until-eof", disk.resolve("data"));
+        server.awaitReady();
+        String value = "x".repeat(500_000);
+        int acknowledged = 0;
+        while (server.err().isEmpty()) {
+            acknowledged += lab("kv put --timeout 2 key" + acknowledged + atServer, value)
+                                    .exitCode()
+                            == 0
+                    ? 1
+                    : 0;
+        }
+        assertThat(server.awaitExitCode()).isEqualTo(ExitCode.FAILURE);
+        assertThat(server.err()).singleElement().asString().startsWith("lab: kv 1 has stopped: the disk is full");
+
+        servers.start(singleServer, saved);
+        assertThat(acknowledged).isPositive();
+        for (int i = 0; i < acknowledged; i++) {
+            assertThat(outputOf("kv get --raw key" + i + atServer).equals(value))
+                    .as("key%d", i)
+                    .isTrue();
+        }
+    }
+
+    private static boolean canMount(Path disk) throws InterruptedException {
+        try {
+            return new ProcessBuilder("unshare", "-rm", "mount", "-t", "tmpfs", "tmpfs", disk.toString())
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static io.multiraft.grader.cli.RealServers.awaitProblem;
+import static io.multiraft.grader.cli.RealServers.freeAddresses;
+import static io.multiraft.grader.cli.RealServers.lab;
+import static io.multiraft.grader.cli.RealServers.outputOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.options.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mistakes with the addresses and directories of a sharded cluster that runs as processes. */
+@Timeout(300)
+class ShardedMistakesTest {
+    private static final int KEYS = 6;
+
+    @TempDir
+    private Path folder;
+
+    @RegisterExtension
+    private final RealServers servers = new RealServers();
+
+    @Test
+    void noKeyIsLostThroughWrongAddressesOrTheLossOfAWholeGroup() throws Exception {
+        Path data = folder.resolve("cluster");
+        String inData = "--data=" + data;
+        LabProcess cluster = servers.start("cluster up --port 0 --groups 1 --replicas 1", data);
+        cluster.awaitLine("The cluster is running");
+        for (int i = 0; i < KEYS; i++) {
+            outputOf("kv put key" + i + " value" + i + " --impl reference", inData);
+        }
+        List<String> free = freeAddresses(2);
+        String right = free.get(0);
+        String typo = free.get(1);
+
+        String follower = configFollower(data);
+        LabCommand otherServer = lab("config join 2 " + follower, inData);
+        assertThat(otherServer.exitCode()).isEqualTo(ExitCode.FAILURE);
+        assertThat(otherServer.err()).contains("does not belong to group 2", "nothing was changed");
+
+        LabCommand join = lab("config join 2 " + typo + " --servers " + follower);
+        assertThat(join.out()).isEqualTo("version 2\n");
+        assertThat(join.err()).contains("nobody answers at " + typo, "docs/running.md");
+        outputOf("config leave 2", inData);
+        awaitProblem("from group 2, which does not answer at " + typo, inData);
+
+        // the way back of docs/running.md; the group is told only one config server, which does not lead
+        cluster.terminate();
+        cluster = servers.start("cluster up --route " + typo + "=" + right, data);
+        cluster.awaitLine("The cluster is running");
+        String shard = "server shard --gid 2 --id 1 --peers " + right + " --config " + configFollower(data);
+        LabProcess group = servers.start(shard, folder.resolve("group-2"));
+        outputOf("cluster status --wait 120", inData);
+        assertThat(lab("config join 2 " + right, inData).err()).isEmpty();
+        outputOf("cluster status --wait 120", inData);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(outputOf("kv get key" + i + " --impl reference", inData)).isEqualTo("value" + i + "\n");
+        }
+
+        group.kill();
+        LabProcess empty = servers.start(shard, folder.resolve("empty"));
+        assertThat(empty.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
+        assertThat(empty.awaitLine("is refused")).contains("'shard 2' has joined with the data directories of");
+
+        cluster.terminate();
+        for (int id = 1; id <= 3; id++) {
+            Files.move(data.resolve("config-" + id), folder.resolve("config-" + id));
+        }
+        LabCommand withoutConfig = lab("cluster up --impl reference", inData);
+        assertThat(withoutConfig.exitCode()).isEqualTo(ExitCode.CANNOT_START);
+        assertThat(withoutConfig.err()).contains("config-1,config-2,config-3", "missing or empty");
+    }
+
+    private static String configFollower(Path data) throws IOException {
+        String configServers =
+                String.join(",", ClusterFile.readIfPresent(data).orElseThrow().config());
+        JsonNode status =
+                new ObjectMapper().readTree(outputOf("cluster status --json --wait 120 --servers " + configServers));
+        return status.get("servers").findParents("role").stream()
+                .filter(server -> server.get("role").asText().equals("follower"))
+                .findFirst()
+                .orElseThrow()
+                .get("address")
+                .asText();
+    }
+}

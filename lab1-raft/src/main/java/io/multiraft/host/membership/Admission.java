@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.membership;
+
+import io.multiraft.host.rpc.Greeting;
+import io.multiraft.host.rpc.Identity;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides from one round of greetings whether a server with an empty directory may become a member. It may if no other
+ * directory can have been admitted at its address. ADR 19 explains why these rules are enough.
+ *
+ * @param self the greeting of the server itself, with the members that it has met
+ * @param replies the replies without a {@link Conflict}, by address
+ * @param absent the addresses at which nothing listens, or at which a server with a conflict has replied
+ */
+record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absent) {
+
+    /** Whether the round allows the admission. */
+    boolean isPossible() {
+        return replies.size() + 1 >= Identities.majority(self.getIdentity())
+                && requiredMembers().isEmpty();
+    }
+
+    /** Whether the server would begin a new cluster without having heard from all members. */
+    boolean foundsClusterWithoutAllMembers() {
+        return identities().noneMatch(Identities::isAdmitted)
+                && replies.size() + 1 < self.getIdentity().getMembersCount();
+    }
+
+    /** The members that have not replied, and may be the only ones to know an earlier directory of this server. */
+    SortedSet<String> requiredMembers() {
+        SortedSet<String> required = new TreeSet<>();
+        identities()
+                .flatMap(server -> server.getPeersMap().entrySet().stream())
+                .filter(known -> !hasReplied(known.getKey(), known.getValue().getId()))
+                .forEach(known -> required.add(known.getKey()));
+        required.removeIf(address -> self.getFirstStart() || hasSharedAllItKnows(address));
+        return required;
+    }
+
+    private boolean hasReplied(String address, String directory) {
+        return identities()
+                .anyMatch(server -> server.getAddress().equals(address)
+                        && server.getDirectory().equals(directory));
+    }
+
+    /**
+     * If a replier has been listening ever since it met the absent member, nobody can have been admitted in the meantime
+     * without that replier.
+     */
+    private boolean hasSharedAllItKnows(String address) {
+        return absent.contains(address)
+                && greetings().anyMatch(greeting -> greeting.getMetList().contains(address));
+    }
+
+    /** The identity of the server as a member. */
+    Identity admitted() {
+        Identity result = identities().reduce(self.getIdentity(), Identities::merged);
+        List<String> clusters = identities()
+                .filter(Identities::isAdmitted)
+                .map(Identity::getCluster)
+                .toList();
+        List<String> directories = identities().map(Identity::getDirectory).toList();
+        return result.toBuilder()
+                .setCluster(Collections.min(clusters.isEmpty() ? directories : clusters))
+                .build();
+    }
+
+    private Stream<Greeting> greetings() {
+        return Stream.concat(Stream.of(self), replies.values().stream());
+    }
+
+    private Stream<Identity> identities() {
+        return greetings().map(Greeting::getIdentity);
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.membership;
+
+import io.multiraft.node.Address;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** What the host of a shard server needs to know about the config servers. Used only on the node's event loop. */
+public final class ConfigLink {
+    /** Only leaders send queries. A failure that is older than this was that of a former leader. */
+    private static final long FAILURE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final long gid;
+    private final List<Address> servers;
+    private boolean hasJoined;
+    private Optional<String> failure = Optional.empty();
+    private long failureNanos;
+
+    /** Creates the link of a member of the group {@code gid}, which was told about the config {@code servers}. */
+    public ConfigLink(long gid, List<Address> servers) {
+        this.gid = gid;
+        this.servers = List.copyOf(servers);
+    }
+
+    /** A query had a result; {@code containsGroup} says whether that was a configuration with this server's group. */
+    public void recordResult(boolean containsGroup) {
+        hasJoined |= containsGroup;
+        failure = Optional.empty();
+    }
+
+    /** A query had no result. */
+    public void recordFailure(String reason) {
+        failure = failure().or(() -> Optional.of(reason));
+        failureNanos = System.nanoTime();
+    }
+
+    long gid() {
+        return gid;
+    }
+
+    List<Address> servers() {
+        return servers;
+    }
+
+    boolean hasJoined() {
+        return hasJoined;
+    }
+
+    /** Why the queries began to fail, if they still do. */
+    Optional<String> failure() {
+        return failure.filter(reason -> System.nanoTime() - failureNanos < FAILURE_LIFETIME_NANOS);
+    }
+}

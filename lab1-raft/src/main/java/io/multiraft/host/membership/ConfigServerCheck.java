@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.membership;
+
+import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
+
+import io.multiraft.host.membership.Network.Answer;
+import io.multiraft.host.membership.Network.NoReply;
+import io.multiraft.host.membership.Network.Replied;
+import io.multiraft.host.rpc.Identity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Ties a shard server to its config servers. It stores which directories they have, and they store those of its group
+ * as soon as the group has joined. A whole group that comes back empty, or from another cluster, is noticed in this way.
+ * Throws a {@link RefusedException} from a round if the server must stop.
+ */
+final class ConfigServerCheck {
+    private static final String WAITING = "config servers";
+
+    private final Member member;
+    private final ConfigLink link;
+    private final Network network;
+    private final Problems problems;
+    private final Duration startedAt;
+
+    /** Those that the user has named, and the other members of their group. */
+    private final Set<String> servers = new TreeSet<>();
+
+    private boolean hasHeardFromOne;
+    private boolean isConfirmed;
+    private boolean hasClaimed;
+
+    ConfigServerCheck(Member member, ConfigLink link, Network network, Problems problems) {
+        this.member = member;
+        this.link = link;
+        this.network = network;
+        this.problems = problems;
+        this.startedAt = network.now();
+        link.servers().forEach(address -> servers.add(address.text()));
+    }
+
+    /** Greets the config servers again, if {@code address} is that of one. */
+    void greetSoon(String address) {
+        isConfirmed &= !servers.contains(address);
+    }
+
+    /** Runs a round now, and further ones for as long as the server runs. */
+    void runRound() {
+        boolean claim = link.hasJoined() || member.identity().getMigrated();
+        boolean greets = !isConfirmed || claim != hasClaimed;
+        hasClaimed = claim;
+        network.greetAll(
+                greets ? List.copyOf(servers) : List.of(),
+                address -> member.greeting().setTo(address).setClaim(claim).build(),
+                answers -> {
+                    if (greets) {
+                        handleAnswers(answers);
+                    }
+                    problems.set(WAITING, describeWait());
+                    network.schedule(Member.ROUND_INTERVAL, this::runRound);
+                });
+    }
+
+    private void handleAnswers(Map<String, Answer> answers) {
+        isConfirmed = false;
+        List<Identity> matching = new ArrayList<>();
+        List<Identity> foreign = new ArrayList<>();
+        List<Identity> others = new ArrayList<>();
+        answers.forEach((address, answer) -> {
+            hasHeardFromOne |= answer == NoReply.NOT_UNDERSTOOD;
+            Optional<Identity> replier = answer instanceof Replied replied
+                    ? Optional.of(replied.greeting().getIdentity())
+                    : Optional.empty();
+            Optional<Identity> other =
+                    replier.filter(server -> !server.getGroup().equals(CONFIG_GROUP));
+            problems.set(WAITING + " " + address, other.map(server -> describeOtherServer(address, server)));
+            other.ifPresent(others::add);
+            if (replier.isPresent() && other.isEmpty()) {
+                Identity server = replier.get();
+                hasHeardFromOne = true;
+                if (Conflict.betweenGroups(member.identity(), server).isPresent()) {
+                    foreign.add(server);
+                } else if (Identities.isEstablished(server)) {
+                    matching.add(server);
+                }
+                servers.addAll(server.getMembersList());
+            }
+        });
+        Optional<Identity> accepted = ofMajority(matching);
+        Optional<Conflict> conflict =
+                ofMajority(foreign).flatMap(server -> Conflict.betweenGroups(member.identity(), server));
+        if (accepted.isEmpty() && conflict.isPresent()) {
+            throw new RefusedException(conflict.get().message());
+        }
+        // Before its admission, a server stores nothing that its peers would adopt.
+        if (accepted.isPresent() && Identities.isEstablished(member.identity())) {
+            member.update(Identities.withGroupOf(member.identity(), accepted.get()));
+            boolean isRegistered = matching.stream()
+                    .allMatch(server ->
+                            server.containsOtherGroups(member.identity().getGroup()));
+            isConfirmed = others.isEmpty() && (isRegistered || !hasClaimed);
+        }
+    }
+
+    private String describeOtherServer(String address, Identity server) {
+        return address + " is a server of '" + server.getGroup() + "', not a config server. Correct --config of "
+                + member.identity().getAddress() + ".";
+    }
+
+    /** One of {@code repliers}, if they contain a majority of its group. */
+    private static Optional<Identity> ofMajority(List<Identity> repliers) {
+        return repliers.stream()
+                .filter(server -> Identities.majority(server)
+                        <= repliers.stream()
+                                .filter(other -> other.getCluster().equals(server.getCluster()))
+                                .map(Identity::getDirectory)
+                                .distinct()
+                                .count())
+                .findFirst();
+    }
+
+    private Optional<String> describeWait() {
+        boolean isSilent = !hasHeardFromOne && network.now().minus(startedAt).compareTo(Member.QUIET_PERIOD) >= 0;
+        return (isSilent ? Optional.of("none of them replies") : link.failure())
+                .map(reason -> member.identity().getAddress() + " is waiting for the config servers at "
+                        + link.servers().stream().map(String::valueOf).collect(Collectors.joining(","))
+                        + " (" + reason + "). Start a majority of them, and name all of them in --config.");
+    }
+}

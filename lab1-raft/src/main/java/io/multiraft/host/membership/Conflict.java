@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.membership;
+
+import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
+import static io.multiraft.host.membership.Identities.isAdmitted;
+import static io.multiraft.host.membership.Identities.isEstablished;
+
+import io.multiraft.host.rpc.Greeting;
+import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.KnownDirectory;
+import io.multiraft.host.rpc.KnownGroup;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A reason why two servers must not work together. Both of them find the same conflict.
+ *
+ * @param message a single line for the user, which says what to do
+ * @param culprit the id of the directory that must not be used; empty if the two servers cannot tell which is wrong
+ */
+record Conflict(String message, Optional<String> culprit) {
+    private static final String RESTORE_OR_STAY_DOWN =
+            " Put its own directory back, or leave it stopped: the group" + " works as long as a majority runs.";
+
+    private static Optional<Conflict> mutual(String message) {
+        return Optional.of(new Conflict(message, Optional.empty()));
+    }
+
+    private static Optional<Conflict> causedBy(Identity server, String message) {
+        return Optional.of(new Conflict(message, Optional.of(server.getDirectory())));
+    }
+
+    /** The conflict between two servers, at least one of which takes the other for a member of its group. */
+    static Optional<Conflict> betweenMembers(Greeting one, Greeting other) {
+        if (one.getIdentity().getAddress().compareTo(other.getIdentity().getAddress()) > 0) {
+            return betweenMembers(other, one); // so that both use the same words
+        }
+        return ofOptions(one.getIdentity(), other.getIdentity())
+                .or(() -> ofClusters(one.getIdentity(), other.getIdentity()))
+                .or(() -> ofDirectory(one, other.getIdentity()))
+                .or(() -> ofDirectory(other, one.getIdentity()));
+    }
+
+    /** The conflict if {@code replier} was reached at another member's address. */
+    static Optional<Conflict> ofAddress(String address, Identity replier) {
+        return replier.getAddress().equals(address)
+                ? Optional.empty()
+                : mutual("connections to " + address + " reach the server " + replier.getAddress()
+                        + ". Correct --peers, --listen or --route.");
+    }
+
+    private static Optional<Conflict> ofOptions(Identity one, Identity other) {
+        return one.getGroup().equals(other.getGroup()) && one.getMembersList().equals(other.getMembersList())
+                ? Optional.empty()
+                : mutual(describeOptions(one) + ", but " + describeOptions(other)
+                        + ". Start all servers of a group with the same list.");
+    }
+
+    private static String describeOptions(Identity server) {
+        return server.getAddress() + " is a server of '" + server.getGroup() + "' with --peers "
+                + String.join(",", server.getMembersList());
+    }
+
+    private static Optional<Conflict> ofClusters(Identity one, Identity other) {
+        Map<String, KnownDirectory> known = Identities.directories(one);
+        boolean disagree = Identities.directories(other).entrySet().stream()
+                .anyMatch(each -> !known.getOrDefault(each.getKey(), each.getValue())
+                        .getId()
+                        .equals(each.getValue().getId()));
+        return isAdmitted(one) && isAdmitted(other) && (disagree || one.getMigrated() != other.getMigrated())
+                ? mutual("the data directory of " + one.getAddress() + " belongs to cluster " + one.getCluster()
+                        + ", but that of " + other.getAddress() + " belongs to cluster " + other.getCluster()
+                        + ". Start each server with its own directory of one cluster.")
+                : Optional.empty();
+    }
+
+    /** Compares the directory of a server with what the member {@code peer} knows of it. */
+    private static Optional<Conflict> ofDirectory(Greeting greeting, Identity peer) {
+        Identity server = greeting.getIdentity();
+        String subject = "the data directory of " + server.getAddress();
+        if (!peer.containsPeers(server.getAddress())) {
+            return peer.getMigrated() && !isAdmitted(server) && !greeting.getFirstStart()
+                    ? causedBy(
+                            server,
+                            subject + " is empty, but its group has data of an earlier release, which this server may"
+                                    + " have stored." + RESTORE_OR_STAY_DOWN
+                                    + " If it has never run before, add --first-start.")
+                    : Optional.empty();
+        } else if (!Identities.knows(peer, server)) {
+            return causedBy(
+                    server,
+                    subject + (isAdmitted(server) ? " belongs to cluster " + server.getCluster() : " is empty")
+                            + ", but " + peer.getAddress() + " knows this server with another directory"
+                            + (isAdmitted(peer) ? " of cluster " + peer.getCluster() : "")
+                            + ". A server that has lost its data must not vote." + RESTORE_OR_STAY_DOWN
+                            + " To begin anew, stop all servers and delete all their directories.");
+        }
+        return Identities.lacksStart(server, peer.getPeersOrThrow(server.getAddress()))
+                ? causedBy(
+                        server,
+                        subject + " is an older copy: " + peer.getAddress() + " has seen this server run after the"
+                                + " copy was made." + RESTORE_OR_STAY_DOWN
+                                + " To go back to a backup, restore all servers together.")
+                : Optional.empty();
+    }
+
+    /** The conflict between servers of different groups: they do not belong to the same sharded cluster. */
+    static Optional<Conflict> betweenGroups(Identity one, Identity other) {
+        Optional<KnownGroup> oneConfig = configServersOf(one);
+        Optional<KnownGroup> otherConfig = configServersOf(other);
+        if (oneConfig.isPresent()
+                && otherConfig.isPresent()
+                && !Identities.isSameGroup(oneConfig.get(), otherConfig.get())) {
+            return mutual("the data directory of " + one.getAddress() + " belongs to cluster "
+                    + oneConfig.get().getCluster() + ", but that of " + other.getAddress() + " belongs to cluster "
+                    + otherConfig.get().getCluster() + ". Check --config, and start the config servers and the"
+                    + " groups with their own directories of one cluster.");
+        }
+        return ofReplacedGroup(one, other).or(() -> ofReplacedGroup(other, one));
+    }
+
+    private static Optional<KnownGroup> configServersOf(Identity server) {
+        return server.getGroup().equals(CONFIG_GROUP)
+                ? Optional.of(server).filter(Identities::isEstablished).map(Identities::asKnownGroup)
+                : Optional.ofNullable(server.getOtherGroupsMap().get(CONFIG_GROUP));
+    }
+
+    private static Optional<Conflict> ofReplacedGroup(Identity server, Identity configServer) {
+        KnownGroup known = configServer.getOtherGroupsMap().get(server.getGroup());
+        return known == null || !isEstablished(server) || Identities.isSameGroup(known, Identities.asKnownGroup(server))
+                ? Optional.empty()
+                : mutual("the group '" + server.getGroup() + "' has joined with the data directories of cluster "
+                        + known.getCluster() + ", but " + server.getAddress() + " has a new or another one, of cluster "
+                        + server.getCluster() + ". Put the group's own directories back; a new group needs a gid that"
+                        + " has never joined.");
+    }
+}

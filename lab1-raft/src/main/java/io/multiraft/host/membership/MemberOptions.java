@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.membership;
+
+import io.multiraft.node.Address;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a server was told about itself when it was started.
+ *
+ * @param kind kv, config or shard
+ * @param peers the other members of its group
+ * @param configLink present if the server belongs to a group that owns buckets
+ * @param firstStart whether the user has stated that the server has never been a member of its group
+ */
+public record MemberOptions(
+        String kind, Address address, Set<Address> peers, Optional<ConfigLink> configLink, boolean firstStart) {
+
+    /** The name of the server's group, which is unique within a cluster. */
+    String group() {
+        return kind + configLink.map(link -> " " + link.gid()).orElse("");
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Stops a storage before its disk is full. LevelDB writes its files through memory mappings, partly on a thread of its
+ * own. On a full disk, such a write does not fail with an error, but kills the process with SIGBUS.
+ */
+final class FreeSpace {
+    /** Room for a segment of the write-ahead log, and for LevelDB's log and the table that it turns into. */
+    private static final long BASE_BYTES = 12 << 20;
+
+    /** A compaction of LevelDB rewrites at most about this much. */
+    private static final long MAX_COMPACTION_BYTES = 64 << 20;
+
+    /** Replicas compact at the same time, and often share a disk. */
+    private static final int CONCURRENT_COMPACTIONS = 2;
+
+    private FreeSpace() {}
+
+    /**
+     * Checks that the disk of a data directory has room for all that LevelDB may write next.
+     *
+     * @throws StorageException if it has not; its cause is a {@link DiskFullException}
+     */
+    static void require(Path directory) {
+        Optional<DiskFullException> shortage = shortage(directory);
+        if (shortage.isPresent()) {
+            throw new StorageException("cannot write", shortage.get());
+        }
+    }
+
+    /** How much space is missing, if any. */
+    static Optional<DiskFullException> shortage(Path directory) {
+        long free = directory.toFile().getUsableSpace();
+        // Some network file systems report no sizes at all.
+        if (free >= neededFor(MAX_COMPACTION_BYTES) || directory.toFile().getTotalSpace() == 0) {
+            return Optional.empty();
+        }
+        File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
+        long needed = neededFor(
+                files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum());
+        return free < needed ? Optional.of(new DiskFullException(directory, free, needed)) : Optional.empty();
+    }
+
+    private static long neededFor(long databaseBytes) {
+        return BASE_BYTES + CONCURRENT_COMPACTIONS * Math.min(databaseBytes, MAX_COMPACTION_BYTES);
+    }
+}

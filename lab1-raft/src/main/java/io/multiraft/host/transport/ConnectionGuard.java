@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.transport;
+
+import io.grpc.ServerServiceDefinition;
+import io.multiraft.host.rpc.Greeting;
+import io.multiraft.node.Address;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides with whom a node may have streams. Called on the node's event loop. */
+public interface ConnectionGuard {
+
+    /** Allows all streams. */
+    ConnectionGuard OPEN = new ConnectionGuard() {};
+
+    /** The gRPC services through which guards talk to each other. */
+    default List<ServerServiceDefinition> services() {
+        return List.of();
+    }
+
+    /** Whether a stream to {@code peer} may be opened now. If not, requests stay queued until their deadline. */
+    default boolean mayConnect(Address peer) {
+        return true;
+    }
+
+    /** The header for a new stream to {@code peer}. */
+    default Optional<Greeting> greetingFor(Address peer) {
+        return Optional.empty();
+    }
+
+    /**
+     * Whether to accept a stream. No request of a refused stream reaches the node.
+     *
+     * @param greeting empty if the stream comes from a client, or from a server of an earlier release
+     */
+    default boolean accepts(Address from, Optional<Greeting> greeting) {
+        return true;
+    }
+
+    /** The guard of {@code peer} has refused a stream. */
+    default void refusedBy(Address peer) {}
+}
