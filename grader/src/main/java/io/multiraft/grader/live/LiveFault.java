@@ -36,7 +36,16 @@ public record LiveFault(
         /** Messages between the clients and the server are blocked, but not those between servers. */
         CUT_FROM_CLIENTS,
         /** Messages between the server and other servers are delayed. */
-        SLOW;
+        SLOW,
+        /** A server is restarted with an empty data directory. */
+        WIPE,
+        /** A server is restarted with the data directory of another cluster. */
+        SWAP;
+
+        /** Whether this is a {@link DirectoryMistake}, which is an episode of its own. */
+        boolean isDirectoryMistake() {
+            return this == WIPE || this == SWAP;
+        }
 
         /** The name in reports and in JSON. */
         @JsonValue

@@ -24,6 +24,7 @@ final class LiveFaultInjector {
     private static final long MIN_DELAY_MILLIS = 20;
 
     private final Deployment deployment;
+    private final RunFolder folder;
     private final EventLog eventLog;
     private final long restartTimeoutSeconds;
     private final CountDownLatch stop;
@@ -43,8 +44,14 @@ final class LiveFaultInjector {
      * @param restartTimeoutSeconds how long a restarted server may take until it is ready
      * @param stop a latch that ends the injection when it is counted down
      */
-    LiveFaultInjector(Deployment deployment, EventLog eventLog, long restartTimeoutSeconds, CountDownLatch stop) {
+    LiveFaultInjector(
+            Deployment deployment,
+            RunFolder folder,
+            EventLog eventLog,
+            long restartTimeoutSeconds,
+            CountDownLatch stop) {
         this.deployment = deployment;
+        this.folder = folder;
         this.eventLog = eventLog;
         this.restartTimeoutSeconds = restartTimeoutSeconds;
         this.stop = stop;
@@ -77,6 +84,15 @@ final class LiveFaultInjector {
     }
 
     private Optional<String> run(LiveSchedule.Episode episode) throws InterruptedException {
+        LiveFault first = episode.faults().get(0);
+        if (first.kind().isDirectoryMistake()) {
+            Optional<String> exit = deployment.unexpectedExit();
+            if (exit.isPresent()) {
+                return exit;
+            }
+            counts.merge(first.kind().label(), 1L, Long::sum);
+            return new DirectoryMistake(first, deployment, folder, eventLog, restartTimeoutSeconds).run();
+        }
         episode.faults()
                 .forEach(fault -> pendingActions.add(new ScheduledAction(fault.startMillis(), () -> inject(fault))));
         episodeStartNanos = System.nanoTime();
@@ -122,6 +138,7 @@ final class LiveFaultInjector {
                 disruptLinks(
                         fault, selectPeers(fault, group, targets.get(0)), targets.get(0), targetText, durationText);
             case CUT_FROM_CLIENTS -> cutFromClients(fault, targets.get(0), targetText + durationText);
+            case WIPE, SWAP -> throw new IllegalArgumentException(fault + " must be an episode of its own");
         }
     }
 

@@ -53,13 +53,14 @@ public final class LiveRun {
     private LiveRun(boolean isSharded, Implementations code, LiveSetup setup, PrintWriter out) {
         this.lab = isSharded ? "lab4" : "lab2";
         this.setup = setup;
-        this.schedule = LiveSchedule.generate(setup.seed(), setup.seconds(), LiveSystem.groupCount(isSharded));
+        LiveSchedule generated = LiveSchedule.generate(setup.seed(), setup.seconds(), LiveSystem.groupCount(isSharded));
+        this.schedule = ServerProcess.CAN_PAUSE ? generated : generated.without(LiveFault.Kind.PAUSE);
         this.eventLog = new EventLog(out);
         this.folder = RunFolder.createIn(setup.runsFolder(), lab + "-seed-" + setup.seed());
         this.recorder = new HistoryRecorder(eventLog, stop);
         this.system = new LiveSystem(isSharded, code, setup, schedule, folder, eventLog, recorder);
         this.deployment = system.deployment();
-        this.faultInjector = new LiveFaultInjector(deployment, eventLog, TIMEOUT_SECONDS, stop);
+        this.faultInjector = new LiveFaultInjector(deployment, folder, eventLog, TIMEOUT_SECONDS, stop);
     }
 
     /**
@@ -107,6 +108,9 @@ public final class LiveRun {
     }
 
     private void runSchedule(KvClients clients, RecoveryChecker recoveryCheck) throws InterruptedException {
+        if (!ServerProcess.CAN_PAUSE) {
+            eventLog.append("pausing a process is not possible on Windows; the run has no such faults");
+        }
         requireNoProblem(deployment.start(TIMEOUT_SECONDS));
         system.joinAllGroups();
         recoveryCheck.awaitAvailable();

@@ -65,6 +65,12 @@ public record LiveSchedule(
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C495645;
 
+    /** A mistake with a directory restarts a whole group twice, for which a shorter run has no time. */
+    private static final int MIN_SECONDS_WITH_MISTAKES = 15;
+
+    /** A run has one mistake of each kind, and another one in each period of this length. */
+    private static final int SECONDS_PER_MISTAKE = 40;
+
     private static final int OVERLAP_PERMILLE = 300;
 
     /**
@@ -103,7 +109,7 @@ public record LiveSchedule(
     }
 
     /**
-     * Generates a schedule: first each kind of fault once, then random ones.
+     * Generates a schedule: first each kind of fault once, then random ones, and mistakes with directories in between.
      *
      * @param seconds approximate length; the schedule is longer if this is not enough for one fault of each kind
      * @param groups number of groups of servers
@@ -111,7 +117,7 @@ public record LiveSchedule(
     public static LiveSchedule generate(long seed, int seconds, int groups) {
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
         double scale = Math.min(1, seconds / MIN_SECONDS_WITHOUT_SCALING);
-        List<Kind> firstRound = shuffled(List.of(Kind.values()), random);
+        List<Kind> firstRound = shuffled(List.copyOf(TARGETS.keySet()), random);
         List<Episode> episodes = new ArrayList<>();
         long millis = 0;
         while (episodes.size() < firstRound.size() || millis < seconds * 1_000L) {
@@ -131,7 +137,36 @@ public record LiveSchedule(
                     + (faults.stream().anyMatch(each -> each.kind() == Kind.KILL) ? RESTART_MILLIS : 0);
         }
         long compactAfterBytes = 1L << random.nextInt(MIN_COMPACT_BYTES_LOG2, MAX_COMPACT_BYTES_LOG2 + 1);
+        int mistakes = seconds < MIN_SECONDS_WITH_MISTAKES ? 0 : 2 + seconds / SECONDS_PER_MISTAKE;
+        for (int i = 0; i < mistakes; i++) {
+            Episode mistake = randomMistake(i % 2 == 0 ? Kind.WIPE : Kind.SWAP, groups, random);
+            episodes.add(random.nextInt(episodes.size()), mistake);
+        }
         return new LiveSchedule(seed, seconds, compactAfterBytes, episodes);
+    }
+
+    private static Episode randomMistake(Kind kind, int groups, SimRandom random) {
+        LiveFault fault = new LiveFault(
+                random.nextInt(groups),
+                kind,
+                Target.EVERYBODY,
+                random.nextInt(1_000_000),
+                0,
+                random.nextLong(800, 2_000));
+        return new Episode(random.nextLong(300, 1_500), List.of(fault));
+    }
+
+    /** A copy without the faults of one kind. */
+    LiveSchedule without(Kind kind) {
+        List<Episode> remaining = episodes.stream()
+                .map(episode -> new Episode(
+                        episode.gapMillis(),
+                        episode.faults().stream()
+                                .filter(fault -> fault.kind() != kind)
+                                .toList()))
+                .filter(episode -> !episode.faults().isEmpty())
+                .toList();
+        return new LiveSchedule(seed, seconds, compactAfterBytes, remaining);
     }
 
     private static LiveFault randomFault(Kind kind, long startMillis, double scale, int groups, SimRandom random) {

@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** The server processes of one Raft group. */
 final class ProcessGroup implements AutoCloseable {
+    private static final long POLL_INTERVAL_MILLIS = 100;
+
     private final String name;
     private final List<String> serverNames;
     private final Links links;
@@ -111,6 +114,25 @@ final class ProcessGroup implements AutoCloseable {
     List<StatusQuery.ServerStatus> status() {
         return StatusQuery.query(serverNames().stream().map(addresses::get).toList())
                 .servers();
+    }
+
+    /**
+     * Waits until all servers reply as members of their group, and returns their status.
+     *
+     * @throws NotReadyException if that takes longer than {@code timeoutSeconds}
+     */
+    List<StatusQuery.ServerStatus> awaitAdmitted(long timeoutSeconds) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        List<StatusQuery.ServerStatus> servers = status();
+        while (!servers.stream().allMatch(server -> server.cluster() != null)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new NotReadyException("The servers " + String.join(", ", serverNames)
+                        + " have not all become members of their group within " + timeoutSeconds + " s.");
+            }
+            Thread.sleep(POLL_INTERVAL_MILLIS);
+            servers = status();
+        }
+        return servers;
     }
 
     /** The error message of a server that has exited without having been killed, if there is one. */

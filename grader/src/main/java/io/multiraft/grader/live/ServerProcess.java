@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.options.ExitCode;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -24,6 +26,9 @@ import java.util.regex.Pattern;
  * and {@link #close} may be called by any thread.
  */
 final class ServerProcess {
+    /** Windows has no SIGSTOP. */
+    static final boolean CAN_PAUSE = File.separatorChar != '\\';
+
     private static final Pattern LISTENING = Pattern.compile("listening: .*:(\\d+)");
     private static final String READY_PREFIX = "ready: ";
 
@@ -93,6 +98,25 @@ final class ServerProcess {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /**
+     * Waits until the server exits because its data directory is refused.
+     *
+     * @return exit code and error message if it has exited for another reason
+     * @throws NotReadyException if it is still running after {@code timeoutSeconds}
+     */
+    Optional<String> awaitRefusal(long timeoutSeconds) {
+        Incarnation current = incarnation.orElseThrow();
+        Process process = current.process
+                .onExit()
+                .completeOnTimeout(current.process, timeoutSeconds, TimeUnit.SECONDS)
+                .join();
+        if (process.isAlive()) {
+            throw new NotReadyException("Server " + name + " has been running with a wrong data directory for "
+                    + timeoutSeconds + " s, but was not refused.");
+        }
+        return process.exitValue() == ExitCode.CANNOT_START ? Optional.empty() : Optional.of(current.describeExit());
     }
 
     /** Whether the process exists; a process that was paused with SIGSTOP counts as alive. */

@@ -45,12 +45,14 @@ class LiveTest {
 
     @Test
     void theReferencePassesUnderFaultsOfEachKind() throws IOException {
-        JsonNode report = live(ExitCode.OK, "lab2", "--kv", "reference", "--seconds", "10", "--seed", "1");
+        JsonNode report = live(ExitCode.OK, "lab2", "--kv", "reference", "--seconds", "15", "--seed", "1");
         assertThat(report.get("verdict").asText()).isEqualTo("passed");
         assertThat(report.has("failure")).isFalse();
         for (String fault : FAULTS) {
             assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
         }
+        assertThat(report.at("/faults/wipe").asLong()).isPositive();
+        assertThat(report.at("/faults/swap").asLong()).isPositive();
         for (String operation : List.of("get", "put", "append", "delete")) {
             assertThat(report.at("/operations/" + operation).asLong())
                     .as(operation)

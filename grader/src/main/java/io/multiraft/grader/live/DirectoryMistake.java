@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.live;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.KnownDirectory;
+import io.multiraft.host.storage.DataDirectoryException;
+import io.multiraft.host.storage.IdentityRecord;
+import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.node.Address;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Starts a server with an empty directory, or with that of another cluster, at the worst moment: together with a member
+ * that has missed the latest writes. If the two formed a majority, these writes would be lost. When the server has been
+ * refused, it gets its own directory back.
+ */
+final class DirectoryMistake {
+    /** Long enough for an election, if the two servers could hold one. */
+    private static final long ALONE_MILLIS = 1_500;
+
+    private static final String FOREIGN = "foreign";
+
+    private final LiveFault fault;
+    private final Deployment deployment;
+    private final ProcessGroup group;
+    private final RunFolder folder;
+    private final EventLog eventLog;
+    private final long timeoutSeconds;
+
+    DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder, EventLog eventLog, long timeoutSeconds) {
+        this.fault = fault;
+        this.deployment = deployment;
+        this.group = deployment.group(fault.group());
+        this.folder = folder;
+        this.eventLog = eventLog;
+        this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /**
+     * Makes the mistake and corrects it. All servers must be running.
+     *
+     * @return the error message of a server that could not be restarted, if there is one
+     * @throws NotReadyException if the server is not refused in time
+     */
+    Optional<String> run() throws InterruptedException {
+        List<String> names = ProcessGroup.shuffled(group.serverNames(), fault.seed());
+        String lagging = names.get(0);
+        String victim = names.get(1);
+        List<String> others = names.subList(2, names.size());
+        ServerStatus status =
+                group.awaitAdmitted(timeoutSeconds).get(group.serverNames().indexOf(victim));
+
+        eventLog.append("kill -9 server " + lagging + ", so that it misses writes");
+        group.process(lagging).kill();
+        Thread.sleep(fault.durationMillis());
+        names.forEach(name -> group.process(name).kill());
+        Path directory = folder.dataDirectory(victim);
+        Path original = directory.resolveSibling(directory.getFileName() + "-original");
+        move(directory, original);
+        boolean isWipe = fault.kind() == LiveFault.Kind.WIPE;
+        if (!isWipe) {
+            createForeign(directory, deployment.addresses(List.of(victim)).get(0), status);
+        }
+        eventLog.append("kill -9 the rest of its group; restart " + lagging + ", and " + victim + " with "
+                + (isWipe ? "an empty directory" : "the directory of another cluster"));
+        Optional<String> problem = awaitRefusal(victim, lagging, others);
+        if (problem.isPresent()) {
+            return problem;
+        }
+
+        eventLog.append("server " + victim + " was refused; it gets its own directory back");
+        delete(directory);
+        move(original, directory);
+        group.process(victim).start();
+        return group.awaitReady(names, timeoutSeconds);
+    }
+
+    private Optional<String> awaitRefusal(String victim, String lagging, List<String> others)
+            throws InterruptedException {
+        group.process(victim).start();
+        group.process(lagging).start();
+        Optional<String> problem = group.awaitReady(List.of(lagging), timeoutSeconds);
+        if (group.process(victim).awaitReady(timeoutSeconds).isEmpty()) {
+            Thread.sleep(ALONE_MILLIS);
+        }
+        others.forEach(name -> group.process(name).start());
+        return problem.or(() -> group.awaitReady(others, timeoutSeconds))
+                .or(() -> group.process(victim)
+                        .awaitRefusal(timeoutSeconds)
+                        .map(exit -> "Server " + victim + ", " + exit));
+    }
+
+    /** Creates the directory that the server would have in a new cluster at the same addresses. */
+    private static void createForeign(Path directory, Address address, ServerStatus status) {
+        String[] kindAndId = status.server().split(" ", 2);
+        Identity.Builder identity = Identity.newBuilder()
+                .setGroup(status.server().replaceFirst("[ -]\\d+$", ""))
+                .setAddress(address.text())
+                .addAllMembers(status.members())
+                .setDirectory(FOREIGN)
+                .setCluster(FOREIGN);
+        status.members().stream()
+                .filter(member -> !member.equals(address.text()))
+                .forEach(peer -> identity.putPeers(
+                        peer, KnownDirectory.newBuilder().setId(FOREIGN + peer).build()));
+        try (LevelDbStorage storage =
+                LevelDbStorage.open(directory, new NodeIdentity(kindAndId[0], kindAndId[1]), warning -> {})) {
+            IdentityRecord.write(storage, identity.build());
+        } catch (DataDirectoryException e) {
+            throw new NotReadyException("The run cannot continue: " + e.getMessage() + ".");
+        }
+    }
+
+    private static void move(Path from, Path to) {
+        try {
+            Files.move(from, to);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot rename " + from, e);
+        }
+    }
+
+    private static void delete(Path directory) {
+        try {
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
+        }
+    }
+}
