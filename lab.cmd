@@ -18,13 +18,14 @@ set "_JAVA_OPTIONS="
 set "lab_jdk="
 if not defined JAVA_HOME goto search
 set lab_candidate=%JAVA_HOME:"=%
-call :consider
+call :consider 2>nul
 :search
 for %%j in (javac.exe) do set "lab_candidate=%%~dp$PATH:j.."
-call :consider
+call :consider 2>nul
 if defined lab_jdk goto found
-for /d %%v in ("%ProgramFiles%\*" "%LOCALAPPDATA%\Programs\*") do call :considerAllIn "%%~v"
-call :considerAllIn "%USERPROFILE%\.jdks"
+call :considerBelow "%ProgramFiles%" 2>nul
+call :considerBelow "%LOCALAPPDATA%\Programs" 2>nul
+call :considerAllIn "%USERPROFILE%\.jdks" 2>nul
 if defined lab_jdk goto found
 >&2 echo lab: needs a JDK 17 or newer, with javac: install one or set JAVA_HOME
 exit /b 3
@@ -64,11 +65,24 @@ goto failed
 popd
 exit /b 3
 
+rem Installers use a folder of their vendor, as in "Program Files\Eclipse Adoptium\jdk-21".
+:considerBelow
+pushd "%~1"
+if errorlevel 1 exit /b 0
+for /d %%v in (*) do call :considerAllIn "%%~fv"
+popd
+exit /b 0
+
 :considerAllIn
-for /d %%d in ("%~1\*") do if exist "%%~d\bin\javac.exe" (
-  set "lab_candidate=%%~d"
-  call :consider
-)
+pushd "%~1"
+if errorlevel 1 exit /b 0
+for /d %%d in (*) do call :considerFolder "%%~fd"
+popd
+exit /b 0
+
+:considerFolder
+set "lab_candidate=%~1"
+call :consider 2>nul
 exit /b 0
 
 rem Uses the folder lab_candidate as the JDK if it is new enough and has a compiler.
@@ -77,10 +91,6 @@ if defined lab_jdk exit /b 0
 if not exist "%lab_candidate%\bin\javac.exe" exit /b 0
 if not exist "%lab_candidate%\release" exit /b 0
 set "lab_version=0"
-for /f "usebackq tokens=1,2 delims==" %%a in ("%lab_candidate%\release") do if "%%a"=="JAVA_VERSION" (
-  set "lab_version=%%~b"
-  goto compare
-)
-:compare
+for /f "usebackq tokens=1,2 delims==" %%a in ("%lab_candidate%\release") do if "%%a"=="JAVA_VERSION" set "lab_version=%%~b"
 for /f "delims=.-+" %%n in ("%lab_version%") do if %%n GEQ 17 set "lab_jdk=%lab_candidate%"
 exit /b 0
