@@ -47,8 +47,10 @@ class ServerEnvironmentTest {
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         Path data = folder.resolve("data");
         LabProcess server = servers.start(List.of(), List.of("-Djava.io.tmpdir=" + temporary), singleServer, data);
-        outputOf("kv put key value" + atServer);
-        assertThat(outputOf("kv get --raw key" + atServer)).isEqualTo("value");
+        String atFile = "@" + Files.writeString(folder.resolve("name"), "content");
+        outputOf("kv put" + atServer, atFile, atFile);
+        assertThat(outputOf("kv get --raw" + atServer, atFile)).isEqualTo(atFile);
+        assertThat(lab("kv get content" + atServer).err()).contains("no such key");
         assertThat(servicesByOldReflection()).contains("KvService");
 
         // the sectors of zeros make the record look as if it had not been written completely
