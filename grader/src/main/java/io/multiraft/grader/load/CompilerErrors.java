@@ -16,9 +16,9 @@ import javax.tools.JavaFileObject;
 
 /** Turns the errors of the compiler into a message, and explains those whose cause it does not name. */
 final class CompilerErrors {
-    private static final String LIMITS = "the labs are compiled as Java 17, whichever JDK is installed, and with no "
-            + "further libraries: newer methods and syntax, such as List.getFirst(), and libraries, such as Lombok, "
-            + "are not available";
+    private static final String LIMITS =
+            "code is compiled as Java 17 with no further libraries, whichever JDK is installed;"
+                    + " List.getFirst() and Lombok, for example, are not available";
 
     private static final Pattern ILLEGAL_CHARACTER = Pattern.compile("illegal character: '\\\\u(\\p{XDigit}{4})'");
 

@@ -53,7 +53,7 @@ final class LayerClassLoader extends URLClassLoader {
 
     private static URL url(Path folder) {
         try {
-            return folder.toUri().toURL();
+            return folder.toFile().toURI().toURL();
         } catch (MalformedURLException e) {
             throw new IllegalArgumentException(e);
         }

@@ -17,6 +17,7 @@ import io.multiraft.shard.ShardServer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -273,8 +274,10 @@ public final class LayerCompiler {
     /** The jar or folder that contains the class file of {@code type}. */
     public static Path locationOf(Class<?> type) {
         try {
-            return Path.of(
-                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+            URI location =
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI();
+            // in a locale without UTF-8, Path.of would misread the characters; File knows no servers
+            return location.getAuthority() == null ? new File(location).toPath() : Path.of(location);
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -185,6 +185,10 @@ final class WatchScreen {
             List<String> message = stopReason.get().lines().toList();
             message.stream().limit(MAX_COMPILER_LINES).forEach(out::println);
             if (message.size() > MAX_COMPILER_LINES) {
+                message.stream()
+                        .skip(MAX_COMPILER_LINES)
+                        .filter(line -> line.startsWith("note: "))
+                        .forEach(out::println);
                 out.println("... " + message.get(message.size() - 1)); // the number of errors
             }
         } else if (failure.isPresent()) {

@@ -122,6 +122,12 @@ class WatchScreenTest {
     }
 
     @Test
+    void theNotesAfterManyCompilerErrorsAreShown() {
+        screen.stopped("A.java:1: error\n".repeat(50) + "note: code is compiled as Java 17\n50 errors");
+        assertThat(text()).contains("note: code is compiled as Java 17", "... 50 errors");
+    }
+
+    @Test
     void noLineIsLongerThanTheTerminalIsWide() {
         screen.stopped("RaftNode.java:1: error: " + "x".repeat(200));
         assertThat(text()).contains("RaftNode.java:1: error");
