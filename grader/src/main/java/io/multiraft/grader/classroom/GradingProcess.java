@@ -54,6 +54,15 @@ final class GradingProcess {
 
     /** Grades the repository {@code name} in the folder {@code sources}. */
     Outcome grade(String lab, Path sources, String name, Settings settings) {
+        return grade(List.of(lab, "--brief"), sources, name, settings);
+    }
+
+    /** Runs one test of this repository. If it fails, the report names the page that shows the failure. */
+    Outcome analyse(String test, Path sources, String name, Settings settings) {
+        return grade(List.of(test), sources, name, settings);
+    }
+
+    private Outcome grade(List<String> target, Path sources, String name, Settings settings) {
         try {
             Path reportFile = Files.createTempFile("lab-report-", ".json");
             // all users of a machine can read the arguments of a process, but only its owner can read a temporary file
@@ -61,7 +70,9 @@ final class GradingProcess {
             try {
                 Files.writeString(seedOption, "--seed " + settings.seed());
                 List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.cli.Lab");
-                command.addAll(arguments(lab, name, settings, reportFile));
+                command.add("grade");
+                command.addAll(target);
+                command.addAll(arguments(name, settings, reportFile));
                 command.add("@" + seedOption.toAbsolutePath());
                 if (settings.isolated()) {
                     // the child gets a longer time limit, so that timeLimit, which run() enforces, is reached first
@@ -93,13 +104,10 @@ final class GradingProcess {
     }
 
     /** The submission is named by a relative path, so that the report does not depend on the location of the folder. */
-    private static List<String> arguments(String lab, String name, Settings settings, Path reportFile) {
+    private static List<String> arguments(String name, Settings settings, Path reportFile) {
         return List.of(
-                "grade",
-                lab,
                 "--impl",
                 "./" + name,
-                "--brief",
                 "--jobs",
                 "1",
                 "--schedules",

@@ -1,43 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import java.io.IOException;
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The problems that were found when the results of several machines were merged.
  *
  * @param missing submissions without a result, or for which the grader failed, for example {@code lab1: alice}
  * @param conflicts submissions with two different results, of which the first was kept
+ * @param otherOptions what differs between folders that should have been graded alike, one line each
  */
-public record ResultMerge(List<String> missing, List<String> conflicts) {
+public record ResultMerge(List<String> missing, List<String> conflicts, List<String> otherOptions) {
 
     /** Copies the results in {@code sources} to {@code target}, which may already contain some. */
-    public static ResultMerge into(ResultFolder target, List<ResultFolder> sources) throws IOException {
+    public static ResultMerge into(ResultFolder target, List<ResultFolder> sources) {
         List<String> conflicts = new ArrayList<>();
+        List<String> otherOptions = new ArrayList<>();
         for (ResultFolder source : sources) {
-            for (String lab : source.labs()) {
+            List<String> labs = source.labs();
+            mergeRosterAndRules(source, target, otherOptions);
+            for (String lab : labs) {
+                mergeState(source, target, lab, otherOptions);
                 target.addSubmissions(lab, source.submissionNames(lab), source.submissionFiles(lab));
                 for (SubmissionResult result : source.results(lab)) {
                     Optional<SubmissionResult> existing = target.result(lab, result.submission());
                     if (existing.isEmpty() || existing.get().status() == Status.ERROR) {
-                        copySources(source, target, result);
-                        target.write(result);
-                    } else if (!existing.get().equals(result)) {
+                        target.copy(source, result);
+                    } else if (!existing.get().hasSameOutcomeAs(result)) {
                         conflicts.add(lab + ": " + result.submission());
                     }
                 }
             }
         }
-        return new ResultMerge(missing(target), conflicts);
+        return new ResultMerge(missing(target), conflicts, otherOptions);
+    }
+
+    private static void mergeRosterAndRules(ResultFolder source, ResultFolder target, List<String> differences) {
+        if (target.roster().isEmpty()) {
+            source.roster().ifPresent(target::writeRoster);
+        } else if (source.roster().isPresent() && !source.roster().equals(target.roster())) {
+            differences.add(source.root() + " has another roster");
+        }
+        if (Files.isRegularFile(source.rulesFile())) {
+            byte[] rules = FileAccess.readBytes(source.rulesFile());
+            if (!Files.exists(target.rulesFile())) {
+                FileAccess.writeAll(target.root(), Map.of(ResultFolder.RULES, rules));
+            } else if (!Arrays.equals(rules, FileAccess.readBytes(target.rulesFile()))) {
+                differences.add(source.root() + " has another " + ResultFolder.RULES);
+            }
+        }
+    }
+
+    private static void mergeState(ResultFolder source, ResultFolder target, String lab, List<String> differences) {
+        source.state(lab).ifPresent(state -> {
+            LabState existing = target.state(lab).orElse(state);
+            List<String> options = state.options().differencesTo(existing.options());
+            if (!options.isEmpty()) {
+                differences.add(source.root() + " has graded " + lab + " with " + String.join(" and ", options));
+            }
+            target.writeState(lab, state.updatedBy(existing));
+        });
     }
 
     private static List<String> missing(ResultFolder target) {
@@ -48,26 +77,5 @@ public record ResultMerge(List<String> missing, List<String> conflicts) {
                                 .isEmpty())
                         .map(name -> lab + ": " + name))
                 .toList();
-    }
-
-    private static void copySources(ResultFolder from, ResultFolder to, SubmissionResult result) throws IOException {
-        Path source = from.sources(result.lab()).resolve(result.submission());
-        Path target = to.sources(result.lab()).resolve(result.submission());
-        if (!Files.isDirectory(source)) {
-            return;
-        }
-        if (Files.exists(target)) { // this folder holds the code of the result that is being replaced
-            MoreFiles.deleteRecursively(target, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
-        try (Stream<Path> paths = Files.walk(source)) {
-            for (Path path : paths.toList()) {
-                Path copy = target.resolve(source.relativize(path).toString());
-                if (Files.isDirectory(path)) {
-                    Files.createDirectories(copy);
-                } else {
-                    Files.copy(path, copy);
-                }
-            }
-        }
     }
 }

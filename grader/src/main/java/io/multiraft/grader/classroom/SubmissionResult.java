@@ -4,11 +4,13 @@ package io.multiraft.grader.classroom;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.report.GradeReport;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The result of one submission, which is stored as JSON. Unless the grader fails or the time limit is reached, the
@@ -23,6 +25,8 @@ import java.util.Locale;
  *     result
  * @param earlier the results that {@code ./lab class regrade} has replaced, newest first; their own {@code earlier}
  *     lists are empty
+ * @param arrival how the submission has arrived; null in the results of the first releases
+ * @param timeLimitMinutes the limit that was reached; null unless the status is {@link Status#TIMED_OUT}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SubmissionResult(
@@ -36,7 +40,9 @@ public record SubmissionResult(
         Settings settings,
         @JsonProperty("why") String regradeReason,
         GradeReport report,
-        List<SubmissionResult> earlier) {
+        List<SubmissionResult> earlier,
+        Arrival arrival,
+        Integer timeLimitMinutes) {
 
     /** Whether a submission was graded, or why not. */
     public enum Status {
@@ -97,19 +103,20 @@ public record SubmissionResult(
                 settings,
                 null,
                 report,
-                List.of());
+                List.of(),
+                null,
+                null);
     }
 
     /**
      * Whether this result still applies to the submission, whose code now has the hash {@code currentHash}. A result of
-     * {@code ./lab class regrade} stays valid even if the settings have changed.
+     * {@code ./lab class regrade} stays valid even if the settings have changed. A higher time limit gives a
+     * submission that ran out of time another chance.
      */
-    boolean isStillValid(String currentHash, Settings currentSettings) {
+    boolean isStillValid(String currentHash, Settings currentSettings, int currentLimitMinutes) {
         return currentHash.equals(code)
-                && (regradeReason != null
-                        || (EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES, Status.TIMED_OUT)
-                                        .contains(status)
-                                && currentSettings.equals(settings)));
+                && (status != Status.TIMED_OUT || (timeLimitMinutes != null && timeLimitMinutes >= currentLimitMinutes))
+                && (regradeReason != null || (dependsOnSettings() && currentSettings.equals(settings)));
     }
 
     /** A copy of this result that replaces {@code replaced} and keeps it in {@link #earlier}. */
@@ -117,11 +124,77 @@ public record SubmissionResult(
         List<SubmissionResult> all = new ArrayList<>();
         all.add(replaced.with(replaced.regradeReason, List.of()));
         all.addAll(replaced.earlier);
-        return with(newRegradeReason, all);
+        return with(newRegradeReason, all).with(replaced.arrival);
     }
 
     private SubmissionResult with(String newRegradeReason, List<SubmissionResult> newEarlier) {
         return new SubmissionResult(
-                lab, submission, status, reason, score, max, code, settings, newRegradeReason, report, newEarlier);
+                lab,
+                submission,
+                status,
+                reason,
+                score,
+                max,
+                code,
+                settings,
+                newRegradeReason,
+                report,
+                newEarlier,
+                arrival,
+                timeLimitMinutes);
+    }
+
+    /** The same result for a submission that has arrived in another way. */
+    SubmissionResult with(Arrival newArrival) {
+        return new SubmissionResult(
+                lab,
+                submission,
+                status,
+                reason,
+                score,
+                max,
+                code,
+                settings,
+                regradeReason,
+                report,
+                earlier,
+                newArrival,
+                timeLimitMinutes);
+    }
+
+    /** The same result for another student. */
+    SubmissionResult renamed(String name) {
+        return new SubmissionResult(
+                lab,
+                name,
+                status,
+                reason,
+                score,
+                max,
+                code,
+                settings,
+                regradeReason,
+                report,
+                earlier,
+                arrival,
+                timeLimitMinutes);
+    }
+
+    /** A text that is the same for all who have handed in this code together; empty for a single student. */
+    public Optional<String> team() {
+        return Optional.ofNullable(arrival).map(Arrival::team).map(team -> team + " " + code);
+    }
+
+    /** Whether the grader has run on code and has come to a verdict, which other settings could change. */
+    public boolean dependsOnSettings() {
+        return code != null
+                && regradeReason == null
+                && EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES, Status.TIMED_OUT)
+                        .contains(status);
+    }
+
+    /** Whether {@code other} differs at most in how the submission has arrived. */
+    public boolean hasSameOutcomeAs(SubmissionResult other) {
+        return equals(other.with(arrival));
     }
 }

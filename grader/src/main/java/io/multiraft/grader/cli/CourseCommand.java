@@ -13,13 +13,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Creates and checks the repository in which students work. */
+/** Creates, updates and checks the repository in which students work. */
 @Command(
         name = "course",
         headerHeading = "Example: ./lab course new ../labs%n%n",
-        description = "Create the repository in which your students work, or check it before you publish it.",
+        description =
+                "Create the repository in which your students work, update it, or check it before you publish it.",
         mixinStandardHelpOptions = true,
-        subcommands = CourseNewCommand.class)
+        subcommands = {CourseNewCommand.class, CourseUpdateCommand.class})
 final class CourseCommand {
     @Spec
     private CommandSpec spec;

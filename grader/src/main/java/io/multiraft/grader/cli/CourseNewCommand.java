@@ -5,6 +5,7 @@ import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.publish.PublishedReference;
+import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.IOException;
@@ -46,12 +47,14 @@ final class CourseNewCommand implements Callable<Integer> {
     public Integer call() {
         Path repository = folder.toAbsolutePath().normalize();
         Path references = repository.resolveSibling(repository.getFileName() + "-reference");
-        List<String> labs = labs(Skeleton.labs(LabHome.path()));
+        List<String> labs = labs(Skeleton.labs(LabHome.path()), range);
         Stream.of(repository, references).filter(Files::exists).findFirst().ifPresent(existing -> {
             throw new IllegalArgumentException(existing + " already exists; choose another folder, or delete it first");
         });
         PrintWriter out = spec.commandLine().getOut();
-        new StudentRepository(LabHome.path(), labs).write(repository);
+        StudentRepository content = new StudentRepository(LabHome.path(), labs);
+        content.write(repository);
+        RepositoryUpdate.notePublished(content, repository);
         out.println("wrote the repository for your students to " + folder);
         writeReferences(references, labs);
         out.println("wrote the finished labs to " + folder.resolveSibling(references.getFileName())
@@ -61,7 +64,7 @@ final class CourseNewCommand implements Callable<Integer> {
     }
 
     /** The labs that {@code --labs} selects: from lab 1 up to and including the last one of its range. */
-    private List<String> labs(List<String> all) {
+    static List<String> labs(List<String> all, String range) {
         if (all.isEmpty()) {
             throw new IllegalArgumentException(
                     "this repository does not contain the reference, from which the skeletons"

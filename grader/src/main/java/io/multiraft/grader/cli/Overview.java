@@ -23,11 +23,12 @@ final class Overview {
               ./lab replay                 Repeat this failure and print its trace. Also: --debug.
               ./lab todo                   List the methods that you still have to write.
               ./lab progress               Show the points of all steps. ./lab tests lists the tests.
+              ./lab submit lab1            Pack your code into the archive that you hand in, and grade it.
 
             Instructors
-              ./lab course new DIR         Create the repository for your students. See also course check.
+              ./lab course new DIR         Create the repository for your students. Also: course check, update.
               ./lab grade all --impl DIR   Grade the repository in DIR. Useful options: --brief, --json FILE.
-              ./lab class grade lab1 DIR   Grade all submissions in DIR. Then: class table, class export.
+              ./lab class grade lab1 DIR   Grade all submissions in DIR. Then: class table, feedback.
               ./lab test new 1A NAME       Add a graded test of your own.
               ./lab skeleton DIR           Write the source files that students start with to DIR.
               ./lab mutants lab1           Check that the tests detect known bugs. See also rebase-patches.

@@ -132,7 +132,8 @@ class CourseTest {
         Path late = Files.createDirectories(folder.resolve("late/bob")).getParent();
         assertThat(LabCommand.run("class", "grade", "lab1", late.toString(), "--out=" + results)
                         .out())
-                .contains("keep their earlier results: alice", "Warning: 1 of these results used another seed");
+                .contains("keep their earlier results: alice")
+                .doesNotContain("Warning");
         assertThat(LabCommand.run("class", "table", "--results=" + results).out())
                 .contains("alice", "bob");
     }

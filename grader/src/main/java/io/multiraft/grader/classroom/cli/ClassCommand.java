@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ClassGradeCommand.class,
             ClassTableCommand.class,
+            ClassFeedbackCommand.class,
             ClassRegradeCommand.class,
             ClassExportCommand.class,
             ClassSimilarCommand.class,

@@ -4,12 +4,12 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.export.ExportFormat;
+import io.multiraft.grader.classroom.submission.FileNames;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.run.TestCatalogue;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,20 +46,24 @@ final class ClassExportCommand implements Callable<Integer> {
     private Path target;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         ResultFolder results = options.results();
         Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
-        ExportFormat.Context context =
-                new ExportFormat.Context(new TestCatalogue().hiddenNames(), System.getenv(), Instant.now());
-        int files = 0;
-        for (String lab : results.labs()) {
-            Path labFolder = Files.createDirectories(folder.resolve(lab));
-            for (SubmissionResult result : results.results(lab)) {
-                Path file = labFolder.resolve(result.submission() + "." + format.fileExtension());
-                Files.writeString(file, format.convert(result, context));
-                files++;
-            }
+        ExportFormat.Context context = new ExportFormat.Context(options.hiddenTests(), System.getenv(), Instant.now());
+        List<SubmissionResult> all = results.labs().stream()
+                .flatMap(lab -> results.results(lab).stream())
+                .toList();
+        if (format == ExportFormat.CLASSROOM50
+                && all.stream().map(SubmissionResult::submission).distinct().count() > 1) {
+            throw new IllegalArgumentException(
+                    "Classroom 50 describes one submission in its environment variables, but " + results.root()
+                            + " has several; use this format in its autograder, or choose another one");
         }
+        for (SubmissionResult result : all) {
+            String name = FileNames.portable(result.submission()) + "." + format.fileExtension();
+            FileAccess.write(folder.resolve(result.lab()).resolve(name), format.convert(result, context));
+        }
+        int files = all.size();
         spec.commandLine().getOut().println(files + (files == 1 ? " file is in " : " files are in ") + folder);
         return ExitCode.OK;
     }

@@ -2,24 +2,19 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.hash.Hashing;
-import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.run.Sandbox;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** How a submission is graded. */
+/** How a submission is graded. An option that is not given keeps the value that the results folder has. */
 final class ClassGradingOptions {
-    /** The default number of runs for each lab. It is lower than in {@code ./lab grade}, to save time. */
-    private static final Map<String, Long> DEFAULT_SCHEDULES =
-            Map.of("lab1", 5000L, "lab2", 2500L, "lab3", 600L, "lab4", 500L);
-
     private static final int MIN_SECRET_BYTES = 16;
 
     @Option(
@@ -50,31 +45,30 @@ final class ClassGradingOptions {
                     + " Default: yes. --no-isolated takes about half as long, but trusts the code.")
     private Boolean isolated;
 
-    @Option(names = "--require-sandbox", description = "Refuse to grade if bubblewrap does not work.")
-    private boolean requiresSandbox;
+    @Option(names = "--require-sandbox", negatable = true, description = "Refuse to grade if bubblewrap does not work.")
+    private Boolean requiresSandbox;
 
     @Option(
             names = "--time-limit",
             paramLabel = "MINUTES",
-            description = "A submission that takes longer gets no points. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "20")
-    private int timeLimitMinutes;
+            description = "A submission that takes longer gets no points. Default: 20.")
+    private Integer timeLimitMinutes;
 
-    /** The chosen settings for {@code lab}. */
-    Settings settings(String lab, String graderVersion) {
-        return settings(new Settings(1, true, DEFAULT_SCHEDULES.get(lab), graderVersion));
-    }
-
-    /** The chosen settings; {@code defaults} replaces those that were not chosen. */
-    Settings settings(Settings defaults) {
+    /** The chosen options; {@code stored} replaces those that were not chosen, and so does it for a null argument. */
+    LabOptions over(LabOptions stored, Boolean acceptsChangedCode) {
         if (schedules != null && schedules < 1) {
             throw new IllegalArgumentException("--schedules must be positive");
+        } else if (timeLimitMinutes != null && timeLimitMinutes < 1) {
+            throw new IllegalArgumentException("--time-limit must be positive");
         }
-        return new Settings(
-                seed(defaults.seed()),
-                isolated == null ? defaults.isolated() : isolated,
-                schedules == null ? defaults.schedules() : schedules,
-                defaults.grader());
+        boolean isIsolated = Objects.requireNonNullElse(isolated, stored.isolated());
+        return new LabOptions(
+                seed(stored.seed()),
+                isIsolated,
+                schedules == null ? stored.schedules() : schedules,
+                Objects.requireNonNullElse(timeLimitMinutes, stored.timeLimitMinutes()),
+                Objects.requireNonNullElse(requiresSandbox, stored.requiresSandbox() && isIsolated),
+                Objects.requireNonNullElse(acceptsChangedCode, stored.acceptsChangedCode()));
     }
 
     private long seed(long defaultSeed) {
@@ -97,14 +91,6 @@ final class ClassGradingOptions {
                 + " random bytes; create it with: head -c 32 /dev/urandom > " + seedFile);
     }
 
-    /** How long the grading of one submission may take. */
-    Duration timeLimit() {
-        if (timeLimitMinutes < 1) {
-            throw new IllegalArgumentException("--time-limit must be positive");
-        }
-        return Duration.ofMinutes(timeLimitMinutes);
-    }
-
     /**
      * Prints a warning if isolated code is going to run without a sandbox. Returns the sandbox mode for all
      * submissions. If the sandbox works now, this mode requires it, because nobody would see the warning if the sandbox
@@ -112,13 +98,14 @@ final class ClassGradingOptions {
      *
      * @throws IllegalArgumentException if a sandbox is required, but would not be used
      */
-    Sandbox.Mode checkSandbox(Settings settings, PrintWriter err) {
-        if (settings.isolated()) {
-            Optional<String> warning = Sandbox.create(requiresSandbox ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
+    static Sandbox.Mode checkSandbox(LabOptions options, PrintWriter err) {
+        if (options.isolated()) {
+            Optional<String> warning = Sandbox.create(
+                            options.requiresSandbox() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
                     .warning();
             warning.ifPresent(text -> err.println("lab: " + text));
             return warning.isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO;
-        } else if (requiresSandbox) {
+        } else if (options.requiresSandbox()) {
             throw new IllegalArgumentException("--require-sandbox needs --isolated");
         }
         return Sandbox.Mode.OFF;

@@ -4,7 +4,6 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.options.ExitCode;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Copy results that were created on several machines into the folder --results, and list the submissions"
                         + " without a result. The exit code is 1 if there are any, or if two results of a"
-                        + " submission differ.",
+                        + " submission, or the settings of two folders, differ.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ClassMergeCommand implements Callable<Integer> {
@@ -39,17 +38,22 @@ final class ClassMergeCommand implements Callable<Integer> {
     private ClassOptions options;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         ResultMerge merge = ResultMerge.into(
                 options.results(), sources.stream().map(ResultFolder::new).toList());
         PrintWriter out = spec.commandLine().getOut();
         merge.conflicts().forEach(each -> out.println("different results, the first one was kept: " + each));
+        merge.otherOptions().forEach(each -> out.println("different settings, the first ones were kept: " + each));
         merge.missing().forEach(each -> out.println("no result: " + each));
         out.println(
                 merge.missing().isEmpty()
                         ? "All submissions have a result."
                         : "Submissions without a result: " + merge.missing().size()
                                 + ". To grade them, enter ./lab class grade again.");
-        return merge.missing().isEmpty() && merge.conflicts().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
+        return merge.missing().isEmpty()
+                        && merge.conflicts().isEmpty()
+                        && merge.otherOptions().isEmpty()
+                ? ExitCode.OK
+                : ExitCode.FAILURE;
     }
 }

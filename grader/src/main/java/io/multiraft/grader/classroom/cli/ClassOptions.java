@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
@@ -9,6 +10,7 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** What the commands that evaluate the results of a class have in common. */
@@ -25,6 +27,11 @@ final class ClassOptions {
     /** The folder with the results. */
     ResultFolder results() {
         return new ResultFolder(folder);
+    }
+
+    /** The names of the tests that students must not see, in this grader and in those that have created results. */
+    Set<String> hiddenTests() {
+        return Sets.union(new TestCatalogue().hiddenNames(), results().hiddenTests());
     }
 
     /**

@@ -2,11 +2,13 @@
 package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.ClassGrading;
-import io.multiraft.grader.classroom.GraderVersion;
+import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.course.Names;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
@@ -35,8 +37,8 @@ final class ClassRegradeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "WHO", description = "Name of the submission, as in ./lab class table.")
-    private String submission;
+    @Parameters(paramLabel = "WHO", description = "Student, team or name of the submission, as in ./lab class table.")
+    private String who;
 
     @Option(names = "--why", paramLabel = "TEXT", description = "Reason, which the table shows.", required = true)
     private String why;
@@ -56,16 +58,20 @@ final class ClassRegradeCommand implements Callable<Integer> {
         List<String> labs = results.labs();
         String chosenLab = lab == null ? labs.get(labs.size() - 1) : lab;
         List<TestCase> tests = ClassOptions.testsOf(chosenLab);
+        String submission = results.roster()
+                .filter(roster -> results.result(chosenLab, who).isEmpty())
+                .flatMap(roster -> new StudentIndex(roster).named(who).stream().findFirst())
+                .map(Student::key)
+                .orElse(who);
         Settings earlier = results.result(chosenLab, submission)
                 .map(SubmissionResult::settings)
                 .orElseThrow(() -> new IllegalArgumentException("there is no result of " + submission + " for "
                         + chosenLab + Names.suggestion(submission, results.submissionNames(chosenLab).stream())));
-        Settings settings = gradingOptions.settings(
-                new Settings(earlier.seed(), earlier.isolated(), earlier.schedules(), GraderVersion.of(tests)));
+        LabOptions chosen = gradingOptions.over(results.options(chosenLab).with(earlier), null);
         Sandbox.Mode sandbox =
-                gradingOptions.checkSandbox(settings, spec.commandLine().getErr());
-        SubmissionResult result = new ClassGrading(LabHome.path(), results, tests, gradingOptions.timeLimit(), sandbox)
-                .regrade(submission, why, settings);
+                ClassGradingOptions.checkSandbox(chosen, spec.commandLine().getErr());
+        SubmissionResult result =
+                new ClassGrading(LabHome.path(), results, tests, chosen, sandbox).regrade(submission, why);
         PrintWriter out = spec.commandLine().getOut();
         out.println("before  " + ClassOptions.describe(result.earlier().get(0)));
         out.println("now     " + ClassOptions.describe(result));

@@ -4,11 +4,12 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.similarity.SimilarPair;
 import io.multiraft.grader.classroom.similarity.SimilarityReport;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.options.ExitCode;
 import io.multiraft.grader.options.LabHome;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,14 +52,17 @@ final class ClassSimilarCommand implements Callable<Integer> {
         if (!results.labs().contains(lab)) {
             throw new IllegalArgumentException("there are no results for " + lab + " in the folder " + results.root());
         }
-        SimilarityReport report =
-                SimilarityReport.of(results, lab, Layer.firstOf(lab).module(), LabHome.path());
+        SimilarityReport report = SimilarityReport.of(results, lab, LabHome.path(), top);
         PrintWriter out = spec.commandLine().getOut();
-        report.pairs().stream().limit(top).forEach(pair -> print(out, pair));
+        Map<String, String> students = new HashMap<>();
+        results.roster()
+                .ifPresent(roster ->
+                        roster.students().forEach(student -> students.put(student.key(), student.toString())));
+        report.pairs().forEach(pair -> print(out, pair, students));
         out.println(String.format(
                 Locale.ROOT,
                 "Compared pairs: %d. Median similarity: %.0f%%.",
-                report.pairs().size(),
+                report.comparedPairs(),
                 100 * report.median()));
         if (!report.tooShort().isEmpty()) {
             out.println("Not compared, because there is too little code: " + String.join(", ", report.tooShort()));
@@ -66,7 +70,7 @@ final class ClassSimilarCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static void print(PrintWriter out, SimilarPair pair) {
+    private static void print(PrintWriter out, SimilarPair pair, Map<String, String> students) {
         String behaviour = pair.comparedTraces() == 0
                 ? ""
                 : "  (same behaviour in " + pair.sameTraces() + " of " + pair.comparedTraces() + " tests)";
@@ -74,8 +78,8 @@ final class ClassSimilarCommand implements Callable<Integer> {
                 Locale.ROOT,
                 "%3.0f%%  %s  and  %s%s",
                 100 * pair.similarity(),
-                pair.first(),
-                pair.second(),
+                students.getOrDefault(pair.first(), pair.first()),
+                students.getOrDefault(pair.second(), pair.second()),
                 behaviour));
         pair.places().stream()
                 .limit(MAX_PLACES)

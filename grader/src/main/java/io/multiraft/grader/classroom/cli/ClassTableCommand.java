@@ -2,14 +2,17 @@
 package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.Gradebook;
 import io.multiraft.grader.classroom.table.HtmlTable;
 import io.multiraft.grader.classroom.table.TextTable;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.options.ExitCode;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,20 +29,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ClassTableCommand implements Callable<Integer> {
-    private static final String DEFAULT_RULES = "class.toml";
-
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private ClassOptions options;
 
-    @Option(
-            names = "--rules",
-            paramLabel = "FILE",
-            description = "TOML file with weights, rules for late submissions, and corrections. Default: "
-                    + DEFAULT_RULES + " in the folder with the results, if it exists.")
-    private Path rules;
+    @Mixin
+    private RulesOptions rules;
 
     @Option(names = "--csv", paramLabel = "FILE", description = "Also write the table to FILE as CSV.")
     private Path csv;
@@ -47,25 +44,41 @@ final class ClassTableCommand implements Callable<Integer> {
     @Option(names = "--html", paramLabel = "FILE", description = "Also write a page with more details to FILE.")
     private Path html;
 
+    @Option(
+            names = "--gradebook",
+            paramLabel = "FILE",
+            description = "Also write the roster with the grades to FILE, as CSV that a learning platform imports.")
+    private Path gradebook;
+
+    @Option(
+            names = "--xlsx",
+            paramLabel = "FILE",
+            description = "Also write the roster with the grades to FILE, for Excel.")
+    private Path xlsx;
+
     @Override
     public Integer call() {
-        GradeTable table = GradeTable.of(options.results(), rules());
+        GradeTable table = rules.table(options.results());
+        List<String> notes = new ArrayList<>(table.notes());
+        if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
+            throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
+        } else if (gradebook != null) {
+            FileAccess.write(gradebook, Gradebook.csv(table, notes::add));
+        }
         PrintWriter out = spec.commandLine().getOut();
         TextTable.lines(table).forEach(out::println);
+        out.flush();
+        notes.forEach(note -> spec.commandLine().getErr().println("lab: " + note));
         if (csv != null) {
             FileAccess.write(csv, TextTable.csv(table));
         }
         if (html != null) {
             FileAccess.write(html, HtmlTable.page(table));
         }
-        return ExitCode.OK;
-    }
-
-    private GradingRules rules() {
-        Path defaultFile = options.results().root().resolve(DEFAULT_RULES);
-        if (rules != null) {
-            return GradingRules.read(rules);
+        if (xlsx != null) {
+            FileAccess.writeAll(
+                    xlsx.toAbsolutePath().getParent(), Map.of(xlsx.getFileName().toString(), Gradebook.xlsx(table)));
         }
-        return Files.exists(defaultFile) ? GradingRules.read(defaultFile) : GradingRules.NONE;
+        return ExitCode.OK;
     }
 }

@@ -4,13 +4,19 @@ package io.multiraft.grader.classroom.export;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.Json;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The result of one submission in the format of Classroom 50, the successor of GitHub Classroom. The platform describes
- * the submission in environment variables. If a variable is missing, its field is empty or gets a default value.
+ * the submission in environment variables. Without them, there is no valid result.
  *
  * @param tests results of the tests that the student may see
  */
@@ -29,6 +35,8 @@ record Classroom50Result(
         long score,
         @JsonProperty("max-score") long maxScore,
         List<Test> tests) {
+    private static final Pattern TIME_IN_TAG =
+            Pattern.compile("submit/(\\d{4}-\\d\\d-\\d\\dT\\d\\d)-(\\d\\d)-(\\d\\dZ).*");
 
     /**
      * The result of a test.
@@ -46,7 +54,18 @@ record Classroom50Result(
     static String text(StudentReport report, String lab, ExportFormat.Context context) {
         Map<String, String> environment = context.environment();
         String now = context.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        String commit = environment.getOrDefault("COMMIT_URL", "");
+        List<String> missing = Stream.of("CLASSROOM", "SUBMISSION_TAG", "COMMIT_URL")
+                .filter(name -> variable(environment, name).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException("Classroom 50 requires the values of " + String.join(", ", missing)
+                    + ", which are not set; enter this command in its autograder, or set these environment variables");
+        }
+        String commit = environment.get("COMMIT_URL");
+        String tag = environment.get("SUBMISSION_TAG");
+        String release = commit.replaceFirst("/commit/[^/]*$", "") + "/releases/tag/"
+                + URLEncoder.encode(tag, StandardCharsets.UTF_8);
+        Matcher time = TIME_IN_TAG.matcher(tag);
         List<Test> tests = report.steps().stream()
                 .flatMap(step -> step.tests().stream()
                         .map(test -> new Test(
@@ -58,19 +77,25 @@ record Classroom50Result(
                 .toList();
         return Json.toIndentedText(new Classroom50Result(
                         "classroom50/result/v1",
-                        environment.getOrDefault("CLASSROOM", ""),
-                        environment.getOrDefault("ASSIGNMENT", lab),
+                        environment.get("CLASSROOM"),
+                        variable(environment, "ASSIGNMENT").orElse(lab),
                         "individual",
-                        environment.getOrDefault("USERNAME", report.submission()),
-                        environment.getOrDefault("SUBMISSION_TAG", ""),
+                        variable(environment, "OWNER")
+                                .or(() -> variable(environment, "USERNAME"))
+                                .orElse(report.submission()),
+                        tag,
                         commit,
-                        environment.getOrDefault("RELEASE_URL", ""),
-                        environment.getOrDefault("REVIEW_URL", commit),
-                        now,
+                        variable(environment, "RELEASE_URL").orElse(release),
+                        variable(environment, "REVIEW_URL").orElse(commit),
+                        time.matches() ? time.replaceFirst("$1:$2:$3") : now,
                         now,
                         report.report().score(),
                         report.report().max(),
                         tests))
                 + "\n";
+    }
+
+    private static Optional<String> variable(Map<String, String> environment, String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
 }

@@ -6,8 +6,10 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -65,6 +67,16 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
     /** All steps, in the order of the report. */
     List<GradeReport.Step> steps() {
         return report.labs().stream().flatMap(lab -> lab.steps().stream()).toList();
+    }
+
+    /** The first test that has failed in a run of its own; or else the first one that has not passed. */
+    Optional<GradeReport.Test> firstFailure() {
+        return steps().stream()
+                .flatMap(step -> step.tests().stream())
+                .filter(test -> test.failure() != null)
+                .min(Comparator.comparing(test -> test.status() != GradeReport.Status.FAILED
+                        || test.name().equals(HIDDEN_TESTS_NAME)
+                        || test.failure().message().startsWith(Failure.SKIPPED)));
     }
 
     /** What the student should know about {@code test}; empty if it has passed. */

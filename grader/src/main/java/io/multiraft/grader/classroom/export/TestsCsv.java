@@ -17,7 +17,7 @@ final class TestsCsv {
         for (GradeReport.Step step : report.steps()) {
             step.tests().forEach(test -> csv.append(Csv.line(cells(report.submission(), step.step(), test))));
         }
-        return csv.toString();
+        return Csv.markedAsUtf8(csv.toString());
     }
 
     private static List<String> cells(String submission, String step, GradeReport.Test test) {

@@ -42,7 +42,7 @@ final class Fingerprints {
     /** Adds the fingerprints of {@code file}, except for {@code excluded} ones. */
     void add(String file, String source, Set<Long> excluded) {
         List<Token> tokens = normalizedTokens(source);
-        long[] hashes = hashes(tokens);
+        long[] hashes = sequenceHashes(tokens);
         int lastSelected = -1;
         for (int window = 0; window + SEQUENCES_PER_WINDOW <= hashes.length; window++) {
             int selected = window;
@@ -61,7 +61,7 @@ final class Fingerprints {
     /** The hashes of all sequences in {@code source}, not only of the selected ones. */
     static Set<Long> allHashes(String source) {
         Set<Long> all = new HashSet<>();
-        for (long hash : hashes(normalizedTokens(source))) {
+        for (long hash : sequenceHashes(normalizedTokens(source))) {
             all.add(hash);
         }
         return all;
@@ -73,7 +73,7 @@ final class Fingerprints {
         boolean isInImport = false;
         String previousText = "";
         for (Token token : JavaTokens.of(decoded(source))) {
-            String text = token.isName() ? IGNORABLE.matcher(token.text()).replaceAll("") : token.text();
+            String text = token.isName() ? withoutIgnorable(token.text()) : token.text();
             isInImport |= text.equals("import") || text.equals("package");
             boolean isIgnored = text.isEmpty() || text.startsWith("//") || text.startsWith("/*");
             if (!isInImport && !isIgnored && !text.equals("@") && !previousText.equals("@")) {
@@ -90,6 +90,9 @@ final class Fingerprints {
      * all code look like one comment.
      */
     private static String decoded(String source) {
+        if (!source.contains("\\u") && source.indexOf('\r') < 0) {
+            return source;
+        }
         StringBuilder text = new StringBuilder();
         Matcher escape = ESCAPE.matcher(source);
         boolean followsOddBackslash = false;
@@ -111,20 +114,33 @@ final class Fingerprints {
         return text.toString().replaceAll("\r\n?", "\n");
     }
 
+    private static String withoutIgnorable(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (Character.isIdentifierIgnorable(name.charAt(i))) {
+                return IGNORABLE.matcher(name).replaceAll("");
+            }
+        }
+        return name;
+    }
+
     private static String normalized(Token token) {
         String text = token.text();
         if (token.isName()) {
             return SourceVersion.isKeyword(text) ? text : "name";
         }
-        return text.matches("(?s)[\"'\\d].+|\\d") ? "literal" : text;
+        char first = text.charAt(0);
+        return (first >= '0' && first <= '9') || (text.length() > 1 && (first == '"' || first == '\''))
+                ? "literal"
+                : text;
     }
 
-    private static long[] hashes(List<Token> tokens) {
+    private static long[] sequenceHashes(List<Token> tokens) {
         long[] hashes = new long[Math.max(0, tokens.size() - TOKENS_PER_SEQUENCE + 1)];
+        int[] codes = tokens.stream().mapToInt(token -> token.text().hashCode()).toArray();
         for (int i = 0; i < hashes.length; i++) {
             long hash = 1125899906842597L;
-            for (Token token : tokens.subList(i, i + TOKENS_PER_SEQUENCE)) {
-                hash = 31 * hash + token.text().hashCode();
+            for (int j = i; j < i + TOKENS_PER_SEQUENCE; j++) {
+                hash = 31 * hash + codes[j];
             }
             // similar sequences would otherwise have similar hashes
             hashes[i] = (hash ^ (hash >>> 32)) * 0x9E3779B97F4A7C15L;
@@ -135,5 +151,10 @@ final class Fingerprints {
     /** The fingerprints and their places. */
     Map<Long, Place> places() {
         return places;
+    }
+
+    /** Only the fingerprints, which take much less memory. */
+    long[] hashes() {
+        return places.keySet().stream().mapToLong(Long::longValue).toArray();
     }
 }

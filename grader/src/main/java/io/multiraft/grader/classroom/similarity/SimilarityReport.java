@@ -4,136 +4,185 @@ package io.multiraft.grader.classroom.similarity;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.similarity.Fingerprints.Place;
+import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * How much code the submissions for a lab share with each other. Code of the skeleton does not count.
+ * How much code the submissions for a lab share with each other. Code of the skeleton does not count, and the
+ * submission of a team counts once.
  *
- * @param pairs all pairs, the most similar one first
+ * @param pairs the most similar pairs, the most similar one first
+ * @param comparedPairs the number of all pairs
+ * @param median the median similarity of all pairs; 0 if there are none
  * @param tooShort submissions with too little code of their own to be compared
  */
-public record SimilarityReport(List<SimilarPair> pairs, List<String> tooShort) {
+public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, double median, List<String> tooShort) {
     private static final int MIN_FINGERPRINTS = 15;
+
+    /** The median is found in a histogram with this many steps. */
+    private static final int STEPS = 10_000;
+
+    private record Candidate(int first, int second, double similarity) {}
+
+    private static final Comparator<Candidate> MOST_SIMILAR_FIRST = Comparator.comparingDouble(Candidate::similarity)
+            .reversed()
+            .thenComparingInt(Candidate::first)
+            .thenComparingInt(Candidate::second);
 
     /**
      * Compares the stored code of all submissions.
      *
-     * @param module folder of the lab's module in a repository, for example {@code lab1-raft}
      * @param home root of this repository, which contains the skeleton
+     * @param top the number of pairs to describe
      */
-    public static SimilarityReport of(ResultFolder results, String lab, String module, Path home) {
+    public static SimilarityReport of(ResultFolder results, String lab, Path home, int top) {
         Set<Long> skeleton = new HashSet<>();
-        javaFiles(studentPackage(home, module, lab))
-                .forEach(file -> skeleton.addAll(Fingerprints.allHashes(FileAccess.read(file))));
-        Map<String, Fingerprints> submissions = new TreeMap<>();
-        List<String> tooShort = new ArrayList<>();
-        for (String name : results.submissionNames(lab)) {
-            Fingerprints fingerprints = new Fingerprints();
-            Path folder = studentPackage(results.sources(lab).resolve(name), module, lab);
-            javaFiles(folder)
-                    .forEach(file -> fingerprints.add(
-                            UntrustedText.printable(folder.relativize(file).toString()),
-                            new String(FileAccess.readBytes(file), StandardCharsets.UTF_8),
-                            skeleton));
-            if (fingerprints.places().size() < MIN_FINGERPRINTS) {
-                tooShort.add(name);
-            } else {
-                submissions.put(name, fingerprints);
+        sources(home, lab).values().forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
+        Function<String, Fingerprints> fingerprints = name -> {
+            Fingerprints found = new Fingerprints();
+            sources(results.sources(lab).resolve(name), lab)
+                    .forEach((file, source) -> found.add(file, source, skeleton));
+            return found;
+        };
+        List<String> all = onePerTeam(results, lab);
+        List<long[]> hashes =
+                all.parallelStream().map(fingerprints).map(Fingerprints::hashes).toList();
+        Map<Boolean, List<Integer>> byLength = IntStream.range(0, all.size())
+                .boxed()
+                .collect(Collectors.partitioningBy(i -> hashes.get(i).length >= MIN_FINGERPRINTS));
+        List<String> names = byLength.get(true).stream().map(all::get).toList();
+        long[] histogram = new long[STEPS + 1];
+        List<SimilarPair> pairs =
+                mostSimilar(byLength.get(true).stream().map(hashes::get).toList(), top, histogram).stream()
+                        .map(pair -> describe(
+                                names.get(pair.first()),
+                                names.get(pair.second()),
+                                pair.similarity(),
+                                fingerprints,
+                                name -> traces(results, lab, name)))
+                        .toList();
+        long compared = (long) names.size() * (names.size() - 1) / 2;
+        return new SimilarityReport(
+                pairs,
+                compared,
+                median(histogram, compared),
+                byLength.get(false).stream().map(all::get).toList());
+    }
+
+    private static List<String> onePerTeam(ResultFolder results, String lab) {
+        Set<String> teams = new HashSet<>();
+        boolean mayHaveTeams = results.roster().isPresent();
+        return results.submissionNames(lab).stream()
+                .sorted()
+                .filter(name -> !mayHaveTeams
+                        || results.result(lab, name)
+                                .flatMap(SubmissionResult::team)
+                                .map(teams::add)
+                                .orElse(true))
+                .toList();
+    }
+
+    /** Also counts the similarities of all pairs in {@code histogram}. */
+    private static List<Candidate> mostSimilar(List<long[]> hashes, int top, long[] histogram) {
+        FingerprintIndex index = new FingerprintIndex(hashes);
+        PriorityQueue<Candidate> best = new PriorityQueue<>(MOST_SIMILAR_FIRST.reversed());
+        for (int second = 0; second < hashes.size(); second++) {
+            int[] shared = index.sharedWithEarlier(second);
+            for (int first = 0; first < second; first++) {
+                double similarity =
+                        (double) shared[first] / Math.min(hashes.get(first).length, hashes.get(second).length);
+                histogram[(int) (similarity * STEPS)]++;
+                if (best.size() < top
+                        || (top > 0 && similarity >= best.element().similarity())) {
+                    best.add(new Candidate(first, second, similarity));
+                    if (best.size() > top) {
+                        best.remove();
+                    }
+                }
             }
         }
-        return new SimilarityReport(compareAll(submissions, traces(results, lab)), tooShort);
+        return best.stream().sorted(MOST_SIMILAR_FIRST).toList();
     }
 
-    private static List<SimilarPair> compareAll(
-            Map<String, Fingerprints> submissions, Map<String, Map<String, String>> traces) {
-        List<SimilarPair> pairs = new ArrayList<>();
-        submissions.forEach((first, code) -> submissions.forEach((second, otherCode) -> {
-            if (first.compareTo(second) < 0) {
-                pairs.add(compare(
-                        first,
-                        code,
-                        second,
-                        otherCode,
-                        traces.getOrDefault(first, Map.of()),
-                        traces.getOrDefault(second, Map.of())));
+    private static double median(long[] histogram, long pairs) {
+        long above = 0;
+        for (int step = STEPS; step > 0; step--) {
+            above += histogram[step];
+            if (above > pairs / 2) {
+                return (double) step / STEPS;
             }
-        }));
-        pairs.sort(Comparator.comparing(SimilarPair::similarity).reversed());
-        return pairs;
+        }
+        return 0;
     }
 
-    private static SimilarPair compare(
+    private static SimilarPair describe(
             String first,
-            Fingerprints code,
             String second,
-            Fingerprints otherCode,
-            Map<String, String> traces,
-            Map<String, String> otherTraces) {
-        List<Map.Entry<Long, Place>> shared = code.places().entrySet().stream()
-                .filter(entry -> otherCode.places().containsKey(entry.getKey()))
+            double similarity,
+            Function<String, Fingerprints> fingerprints,
+            Function<String, Map<String, String>> traces) {
+        Map<Long, Place> otherPlaces = fingerprints.apply(second).places();
+        List<Map.Entry<Long, Place>> shared = fingerprints.apply(first).places().entrySet().stream()
+                .filter(entry -> otherPlaces.containsKey(entry.getKey()))
                 .sorted(Map.Entry.comparingByValue(
                         Comparator.comparing(Place::file).thenComparing(Place::firstLine)))
                 .toList();
-        int smaller = Math.min(code.places().size(), otherCode.places().size());
+        Map<String, String> ownTraces = traces.apply(first);
+        Map<String, String> otherTraces = traces.apply(second);
         List<String> compared =
-                traces.keySet().stream().filter(otherTraces::containsKey).toList();
+                ownTraces.keySet().stream().filter(otherTraces::containsKey).toList();
         return new SimilarPair(
                 first,
                 second,
-                (double) shared.size() / smaller,
+                similarity,
                 SimilarPair.combine(
                         shared.stream().map(Map.Entry::getValue).toList(),
                         shared.stream()
-                                .map(entry -> otherCode.places().get(entry.getKey()))
+                                .map(entry -> otherPlaces.get(entry.getKey()))
                                 .toList()),
                 (int) compared.stream()
-                        .filter(test -> traces.get(test).equals(otherTraces.get(test)))
+                        .filter(test -> ownTraces.get(test).equals(otherTraces.get(test)))
                         .count(),
                 compared.size());
     }
 
-    /** The median similarity of all pairs; 0 if there are none. */
-    public double median() {
-        return pairs.isEmpty() ? 0 : pairs.get(pairs.size() / 2).similarity();
+    /** By test: the trace hash, if the submission has passed the test. */
+    private static Map<String, String> traces(ResultFolder results, String lab, String name) {
+        Map<String, String> hashes = new HashMap<>();
+        results.result(lab, name).map(SubmissionResult::report).stream()
+                .flatMap(report -> report.labs().stream())
+                .flatMap(each -> each.steps().stream())
+                .flatMap(step -> step.tests().stream())
+                .filter(test -> test.status() == Status.PASSED)
+                .forEach((GradeReport.Test test) -> hashes.put(test.name(), test.traceHash()));
+        return hashes;
     }
 
-    /** By submission and test: the trace hash, if the submission has passed the test. */
-    private static Map<String, Map<String, String>> traces(ResultFolder results, String lab) {
-        Map<String, Map<String, String>> traces = new HashMap<>();
-        for (SubmissionResult result : results.results(lab)) {
-            Map<String, String> hashes = new HashMap<>();
-            Optional.ofNullable(result.report()).stream()
-                    .flatMap(report -> report.labs().stream())
-                    .flatMap(each -> each.steps().stream())
-                    .flatMap(step -> step.tests().stream())
-                    .filter(test -> test.status() == Status.PASSED)
-                    .forEach((GradeReport.Test test) -> hashes.put(test.name(), test.traceHash()));
-            traces.put(result.submission(), hashes);
-        }
-        return traces;
-    }
-
-    private static Path studentPackage(Path repository, String module, String lab) {
-        return repository.resolve(module).resolve("src/main/java/io/multiraft").resolve(lab);
-    }
-
-    private static List<Path> javaFiles(Path folder) {
-        return FileAccess.filesIn(folder).stream()
+    /** The texts of the Java files in the package of {@code lab}, by their names. */
+    private static Map<String, String> sources(Path repository, String lab) {
+        Path folder = repository.resolve(StudentCode.folderOf(lab));
+        Map<String, String> sources = new LinkedHashMap<>();
+        FileAccess.filesIn(folder).stream()
                 .filter(file -> file.toString().endsWith(".java"))
-                .toList();
+                .forEach(file -> sources.put(
+                        UntrustedText.printable(FileAccess.relativePath(folder, file)),
+                        TextFile.decode(FileAccess.readBytes(file)).text()));
+        return sources;
     }
 }

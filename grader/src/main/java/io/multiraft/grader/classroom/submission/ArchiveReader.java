@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import com.google.common.io.ByteStreams;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.files.TextFile;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Enumeration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -21,8 +25,8 @@ import org.apache.commons.compress.compressors.CompressorException;
 import org.apache.commons.compress.compressors.CompressorStreamFactory;
 
 /**
- * Reads the source files in an archive. Nothing is unpacked to the disk, and links are not followed. An archive that a
- * student has created must be read through {@link ArchiveProcess}, which limits the memory.
+ * Reads the source files in an archive, and in the archives within it, which count as folders. Only these inner
+ * archives are written to the disk, and links are not followed. An archive that a student has created must be read through {@link ArchiveProcess}, which limits the memory.
  */
 final class ArchiveReader {
     private static final int MAX_ENTRIES = 200_000;
@@ -38,11 +42,31 @@ final class ArchiveReader {
     /** Entries can share their data or headers, so without a limit, reading even a small archive could take hours. */
     static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
-    private ArchiveReader() {}
+    /** An archive in an archive has the depth 1. */
+    private static final int MAX_DEPTH = 3;
 
-    /** Whether {@code file} is named like an archive, even if its format is not supported. */
-    static boolean isArchive(Path file) {
-        return file.getFileName().toString().matches("(?i).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
+    static final int MAX_INNER_ARCHIVES = 50;
+    private static final long MAX_INNER_BYTES = 200_000_000;
+
+    /** The first bytes, in ISO 8859-1, of formats that cannot be read. */
+    private static final Map<String, String> OTHER_FORMATS =
+            Map.of("Rar!", "rar", "7z\u00bc\u00af", "7z", "\u00fd7zXZ", "xz", "(\u00b5/\u00fd", "zstd", "%PDF", "PDF");
+
+    private final SourceFiles sources;
+    private final long deadlineNanos;
+    private int entries;
+    private int innerArchives;
+    private long innerBytes;
+    private long unpackedTarBytes;
+
+    private ArchiveReader(SourceFiles sources, long deadlineNanos) {
+        this.sources = sources;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Whether a file is named like an archive, even if its format is not supported. */
+    static boolean isArchive(String name) {
+        return name.matches("(?is).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
     }
 
     /**
@@ -55,23 +79,85 @@ final class ArchiveReader {
 
     /** Does the same with another time limit. */
     static void read(Path archive, SourceFiles sources, Duration timeLimit) throws RejectedSubmissionException {
-        long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
+        new ArchiveReader(sources, System.nanoTime() + timeLimit.toNanos())
+                .read(archive, archive.getFileName().toString(), "", 0);
+    }
+
+    /** Adds the files of {@code archive} as the content of {@code folder}, which is empty or ends with a slash. */
+    private void read(Path archive, String name, String folder, int depth) throws RejectedSubmissionException {
         try (InputStream file = new BufferedInputStream(Files.newInputStream(archive))) {
-            if (startsWithZipMagic(file)) {
-                readZip(archive, sources, deadlineNanos);
+            Optional<String> format = unsupportedFormat(file);
+            if (format.isPresent()) {
+                throw new RejectedSubmissionException(
+                        Reason.UNREADABLE,
+                        name + " is no archive of a supported format, but " + format.get()
+                                + "; use zip, tar or tar.gz");
+            } else if (startsWithZipMagic(file)) {
+                readZip(archive, folder, depth);
             } else {
-                readTar(file, sources, deadlineNanos);
+                readTar(file, name, folder, depth);
             }
         } catch (IOException | RuntimeException | StackOverflowError e) {
             // libraries throw many exceptions for archives that were damaged on purpose
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
-                    "the archive " + archive.getFileName() + " is damaged, or it unpacks to more than "
-                            + MAX_UNPACKED_BYTES / 1_000_000 + " MB");
+                    "the archive " + name
+                            + (String.valueOf(e.getMessage()).contains("encrypted")
+                                    ? " is protected by a password"
+                                    : " is damaged, or it unpacks to more than " + MAX_UNPACKED_BYTES / 1_000_000
+                                            + " MB"));
         }
     }
 
-    private static boolean startsWithZipMagic(InputStream file) throws IOException {
+    /** The name of the format of {@code file}, if it is a well-known one that cannot be read. */
+    static Optional<String> unsupportedFormat(InputStream file) throws IOException {
+        file.mark(8);
+        String start = new String(file.readNBytes(8), StandardCharsets.ISO_8859_1);
+        file.reset();
+        return OTHER_FORMATS.keySet().stream()
+                .filter(start::startsWith)
+                .findAny()
+                .map(OTHER_FORMATS::get);
+    }
+
+    /** {@code size} is what the archive says, so it is only used to refuse early. */
+    private void add(String path, long size, InputStream content, int depth)
+            throws IOException, RejectedSubmissionException {
+        if (!SourceFiles.isInnerArchive(path)) {
+            sources.add(path, content);
+        } else if (++innerArchives > MAX_INNER_ARCHIVES) {
+            if (innerArchives == MAX_INNER_ARCHIVES + 1) {
+                sources.addProblem("only the first " + MAX_INNER_ARCHIVES + " archives within an archive are opened");
+            }
+        } else if (depth == MAX_DEPTH) {
+            sources.addProblem("the archive " + path + " is not opened, because it lies within more than " + MAX_DEPTH
+                    + " other archives");
+        } else if (size > MAX_INNER_BYTES - innerBytes || !readInner(path, content, depth + 1)) {
+            sources.addProblem("the archive " + path + " is not opened, because the archives within an archive may have"
+                    + " at most " + MAX_INNER_BYTES / 1_000_000 + " MB");
+        }
+    }
+
+    /** Returns false if the archive is too large. */
+    private boolean readInner(String path, InputStream content, int depth) throws IOException {
+        Path copy = Files.createTempFile("lab-archive-", ".tmp");
+        try {
+            try (OutputStream out = Files.newOutputStream(copy)) {
+                innerBytes += ByteStreams.limit(content, Math.max(0, MAX_INNER_BYTES - innerBytes + 1))
+                        .transferTo(out);
+            }
+            if (innerBytes <= MAX_INNER_BYTES) {
+                read(copy, path, path + "/", depth);
+            }
+        } catch (RejectedSubmissionException e) {
+            sources.addProblem(e.getMessage());
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+        return innerBytes <= MAX_INNER_BYTES;
+    }
+
+    static boolean startsWithZipMagic(InputStream file) throws IOException {
         file.mark(2);
         boolean zip = file.read() == 'P' && file.read() == 'K';
         file.reset();
@@ -79,52 +165,65 @@ final class ArchiveReader {
     }
 
     /**
-     * File names are decoded as ISO 8859-1 unless the archive says that they are UTF-8: this never fails, and names of
-     * Java files are usually ASCII.
+     * File names are first decoded as ISO 8859-1 unless the archive says that they are UTF-8, because this never fails.
      */
-    private static void readZip(Path archive, SourceFiles sources, long deadlineNanos)
-            throws IOException, RejectedSubmissionException {
+    private void readZip(Path archive, String folder, int depth) throws IOException, RejectedSubmissionException {
         try (ZipFile zip = new ZipFile(archive.toFile(), StandardCharsets.ISO_8859_1)) {
-            int entries = 0;
             for (Enumeration<? extends ZipEntry> all = zip.entries(); all.hasMoreElements(); ) {
                 ZipEntry entry = all.nextElement();
                 checkLimits(++entries, deadlineNanos);
                 if (!entry.isDirectory()) {
                     try (InputStream content = zip.getInputStream(entry)) {
-                        sources.add(entry.getName(), content);
+                        add(folder + decodedName(entry), entry.getSize(), content, depth);
                     }
                 }
             }
         }
     }
 
+    /** Windows writes names in its local encoding, and macOS writes UTF-8 without saying so. */
+    private static String decodedName(ZipEntry entry) {
+        String name = entry.getName();
+        return name.chars().allMatch(c -> c < 0x80) || name.chars().anyMatch(c -> c > 0xff || c == 0)
+                ? name
+                : TextFile.decode(name.getBytes(StandardCharsets.ISO_8859_1)).text();
+    }
+
     /** Adds the source files in the tar archive {@code stream}, which may be compressed, to {@code sources}. */
     static void readTar(InputStream stream, SourceFiles sources, long deadlineNanos)
+            throws IOException, RejectedSubmissionException {
+        new ArchiveReader(sources, deadlineNanos).readTar(stream, "the file", "", 0);
+    }
+
+    private void readTar(InputStream stream, String name, String folder, int depth)
             throws IOException, RejectedSubmissionException {
         LimitedInputStream limited = new LimitedInputStream(decompressed(stream));
         InputStream unpacked = new BufferedInputStream(limited);
         if (!isTar(unpacked)) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the file is no archive of a supported format; use zip, tar or tar.gz");
+                    Reason.UNREADABLE, name + " is no archive of a supported format; use zip, tar or tar.gz");
         }
         TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, "UTF-8"); // the caller closes the stream
-        int entries = 0;
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             checkLimits(++entries, deadlineNanos);
             if (entry.isSparse()) { // its holes would bypass the limit on unpacked bytes
                 throw new RejectedSubmissionException(
                         Reason.UNREADABLE, "the archive contains the sparse file " + entry.getName());
             }
+            unpackedTarBytes += Math.min(entry.getSize(), MAX_UNPACKED_BYTES + 1);
+            if (unpackedTarBytes > MAX_UNPACKED_BYTES) {
+                throw new IOException("too large");
+            }
             limited.allow(MAX_UNPACKED_BYTES);
             if (entry.isFile() && !entry.isLink() && !entry.isSymbolicLink()) {
-                sources.add(entry.getName(), tar);
+                add(folder + entry.getName(), entry.getSize(), tar, depth);
             }
             tar.transferTo(OutputStream.nullOutputStream());
             limited.allow(MAX_HEADER_BYTES);
         }
     }
 
-    private static InputStream decompressed(InputStream stream) {
+    static InputStream decompressed(InputStream stream) {
         try {
             String format = CompressorStreamFactory.detect(stream);
             return COMPRESSIONS.contains(format)
@@ -135,7 +234,7 @@ final class ArchiveReader {
         }
     }
 
-    private static boolean isTar(InputStream stream) throws IOException {
+    static boolean isTar(InputStream stream) throws IOException {
         stream.mark(TAR_MAGIC_OFFSET + 5);
         byte[] start = stream.readNBytes(TAR_MAGIC_OFFSET + 5);
         stream.reset();

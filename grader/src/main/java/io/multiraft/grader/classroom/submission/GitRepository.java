@@ -83,7 +83,8 @@ final class GitRepository {
             }
         } catch (IOException | UncheckedIOException e) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the last commit of the Git repository cannot be read");
+                    Reason.UNREADABLE,
+                    "the last commit of the Git repository cannot be read; it is damaged or empty, or Git is not installed");
         }
     }
 
@@ -140,7 +141,9 @@ final class GitRepository {
 
     private static void readArchive(Path gitDir, Path objects, SourceFiles sources, Duration timeLimit)
             throws IOException, RejectedSubmissionException {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", WITH_MEMORY_LIMIT, "sh");
+        ProcessBuilder builder = Files.isExecutable(Path.of("/bin/sh"))
+                ? new ProcessBuilder("/bin/sh", "-c", WITH_MEMORY_LIMIT, "sh")
+                : new ProcessBuilder();
         // Git begins the archive of a commit with its own header. The archive of a tree would begin with a file name,
         // which a student could make look like the start of another, compressed archive.
         builder.command()

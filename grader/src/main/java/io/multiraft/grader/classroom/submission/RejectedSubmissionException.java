@@ -24,6 +24,18 @@ public final class RejectedSubmissionException extends Exception {
         this.reason = reason;
     }
 
+    /** The rejection of a submission without source files. */
+    public static RejectedSubmissionException empty() {
+        return new RejectedSubmissionException(Reason.EMPTY, "the submission contains no Java files");
+    }
+
+    /** The rejection of a submission without code of {@code lab}. */
+    public static RejectedSubmissionException without(String lab) {
+        return new RejectedSubmissionException(
+                Reason.MISSING_FILES,
+                "the submission contains no file of the package io.multiraft." + lab + ", in which you write " + lab);
+    }
+
     /** Why the submission cannot be graded. */
     public Reason reason() {
         return reason;

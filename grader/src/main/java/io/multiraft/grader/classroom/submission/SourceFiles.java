@@ -4,9 +4,11 @@ package io.multiraft.grader.classroom.submission;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,12 +18,22 @@ import java.util.TreeMap;
  */
 final class SourceFiles {
     private static final int MAX_FILES = 5_000;
-    private static final int MAX_FILE_BYTES = 2_000_000;
+    static final int MAX_FILE_BYTES = 2_000_000;
     private static final long MAX_TOTAL_BYTES = 50_000_000;
     private static final int MAX_PATH_LENGTH = 1_000;
 
     private final SortedMap<String, byte[]> contents = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
     private long totalBytes;
+
+    /** Why archives within the submission were not read, one line each. */
+    List<String> problems() {
+        return Collections.unmodifiableList(problems);
+    }
+
+    void addProblem(String problem) {
+        problems.add(problem);
+    }
 
     /** The contents of all source files by path. The separator is {@code /} on every machine. */
     SortedMap<String, byte[]> contents() {
@@ -34,9 +46,7 @@ final class SourceFiles {
 
     /** Adds the file {@code path} if it is a source file. Only then is its content read. */
     void add(String path, InputStream content) throws IOException, RejectedSubmissionException {
-        List<String> segments = Arrays.stream(path.replace('\\', '/').split("/"))
-                .filter(segment -> !segment.isEmpty() && !segment.equals("."))
-                .toList();
+        List<String> segments = segments(path);
         if (!isSourceFile(segments)) {
             return;
         }
@@ -50,14 +60,29 @@ final class SourceFiles {
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the path of a source file is too long: " + path);
         }
         byte[] bytes = content.readNBytes(MAX_FILE_BYTES + 1);
-        totalBytes += bytes.length;
-        contents.put(String.join("/", segments), bytes);
-        if (bytes.length > MAX_FILE_BYTES || totalBytes > MAX_TOTAL_BYTES || contents.size() > MAX_FILES) {
+        if (bytes.length > MAX_FILE_BYTES
+                || totalBytes + bytes.length > MAX_TOTAL_BYTES
+                || contents.size() == MAX_FILES) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
                     "there is too much source code: at most " + MAX_FILES + " files, " + MAX_FILE_BYTES / 1_000_000
                             + " MB in one file and " + MAX_TOTAL_BYTES / 1_000_000 + " MB in total are allowed");
         }
+        totalBytes += bytes.length;
+        contents.put(String.join("/", segments), bytes);
+    }
+
+    private static List<String> segments(String path) {
+        return Arrays.stream(path.replace('\\', '/').split("/"))
+                .filter(segment -> !segment.isEmpty() && !segment.equals("."))
+                .toList();
+    }
+
+    /** Whether the file {@code path} is an archive that may contain source files. Jars are usually libraries. */
+    static boolean isInnerArchive(String path) {
+        return ArchiveReader.isArchive(path)
+                && !path.toLowerCase(Locale.ROOT).endsWith(".jar")
+                && !isGeneratedOrHidden(segments(path));
     }
 
     private static boolean isSourceFile(List<String> segments) {
@@ -73,8 +98,8 @@ final class SourceFiles {
         // "target" is Maven's output folder if it comes before "src". After "src", it is the name of a package.
         boolean isMavenOutput =
                 segments.stream().takeWhile(segment -> !segment.equals("src")).anyMatch("target"::equals);
-        return segments.contains("__MACOSX")
-                || segments.stream().anyMatch(segment -> segment.startsWith(".") && !segment.equals(".."))
-                || isMavenOutput;
+        return isMavenOutput
+                || segments.contains("__MACOSX")
+                || segments.stream().anyMatch(segment -> segment.startsWith(".") && !segment.equals(".."));
     }
 }

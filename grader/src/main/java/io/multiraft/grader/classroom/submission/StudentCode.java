@@ -6,17 +6,15 @@ import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.publish.GivenFiles;
+import io.multiraft.grader.sim.UntrustedText;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,16 +23,13 @@ import java.util.stream.Stream;
  * @param files contents by path; the paths are those of a student's repository, wherever the files were in the
  *     submission
  * @param changedGivenCode given files that the submission has changed
+ * @param remarks what the instructor should know, for example about a copy that was not used
  */
-public record StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode) {
-    private static final String SOURCE_FOLDER = "src/main/java/";
+public record StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode, List<String> remarks) {
     private static final int MAX_NAME_BYTES = 200;
 
     /** Limits the depth of paths: two bytes of a path are enough to create a folder that takes kilobytes on disk. */
     private static final int MAX_PATH_SEGMENTS = 16;
-
-    private static final Pattern PACKAGE =
-            Pattern.compile("(?m)^[ \\t]*+package\\s++io\\.multiraft\\.(lab\\d)([\\w.]*)\\s*;");
 
     /**
      * Finds the code in {@code submission}. The submission may be a whole repository, a part of one, or only the files
@@ -45,8 +40,13 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
      * @throws RejectedSubmissionException if the submission cannot be read, or if it is not clear which code to grade
      */
     public static StudentCode read(Submission submission, String lab, Path home) throws RejectedSubmissionException {
+        return in(submission.path(), lab, home).requiring(lab);
+    }
+
+    /** Finds the packages of {@code lab} and the earlier labs in a folder or archive; any of them may be missing. */
+    public static StudentCode in(Path path, String lab, Path home) throws RejectedSubmissionException {
         try {
-            return find(submission, lab, home);
+            return find(SubmissionReader.read(path), lab, home);
         } catch (UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
@@ -55,31 +55,72 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         }
     }
 
-    private static StudentCode find(Submission submission, String lab, Path home) throws RejectedSubmissionException {
-        SortedMap<String, byte[]> submitted =
-                SubmissionReader.read(submission.path()).contents();
+    /**
+     * Does the same for Java files that were uploaded one by one, and whose names a platform has changed.
+     *
+     * @param files the oldest first; a later file replaces an earlier one that declares the same class
+     */
+    public static StudentCode inLooseFiles(List<Path> files, String lab, Path home) throws RejectedSubmissionException {
+        return find(LooseFiles.read(files), lab, home);
+    }
+
+    private static StudentCode find(SourceFiles sources, String lab, Path home) throws RejectedSubmissionException {
+        PackageFinder finder = new PackageFinder(sources.contents(), home);
         SortedMap<String, byte[]> code = new TreeMap<>();
-        for (Layer layer : Layer.values()) {
-            if (layer.lab().compareTo(lab) <= 0) {
-                copyPackage(submitted, layer, code);
-                requireSmallPackage(code, layer);
-            }
-        }
-        if (code.keySet().stream().noneMatch(path -> path.startsWith(standardFolder(Layer.firstOf(lab))))) {
-            throw new RejectedSubmissionException(
-                    Reason.MISSING_FILES,
-                    "the submission contains no file of the package io.multiraft." + lab + ", in which you write "
-                            + lab);
+        for (String each : labsUpTo(lab)) {
+            finder.filesOf(each).forEach((path, content) -> code.put(folderOf(each) + path, content));
+            requireSmallPackage(code, Layer.firstOf(each));
         }
         requireValidNames(code);
-        return new StudentCode(code, GivenFiles.changedIn(submitted, home));
+        List<String> remarks = new ArrayList<>(finder.remarks());
+        sources.problems().stream().limit(3).map(UntrustedText::printable).forEach(remarks::add);
+        StudentCode found = new StudentCode(code, finder.changedGivenCode(lab), remarks);
+        if (!found.has(lab) && !sources.problems().isEmpty()) {
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE, sources.problems().get(0));
+        }
+        return found;
+    }
+
+    /** {@code lab} and the labs before it. */
+    public static List<String> labsUpTo(String lab) {
+        return Stream.of(Layer.values())
+                .map(Layer::lab)
+                .distinct()
+                .filter(each -> each.compareTo(lab) <= 0)
+                .toList();
+    }
+
+    /** The files in the package of {@code lab}. */
+    public SortedMap<String, byte[]> filesOf(String lab) {
+        return files.subMap(folderOf(lab), folderOf(lab) + Character.MAX_VALUE);
+    }
+
+    /** Whether there is any file of {@code lab}. */
+    public boolean has(String lab) {
+        return !filesOf(lab).isEmpty();
+    }
+
+    /** Returns this code if it contains {@code lab}. */
+    public StudentCode requiring(String lab) throws RejectedSubmissionException {
+        if (!has(lab)) {
+            throw RejectedSubmissionException.without(lab);
+        }
+        return this;
+    }
+
+    /** A remark about points that cannot be earned in {@code lab}, because an earlier lab is missing. */
+    public Optional<String> missingEarlierLab(String lab) {
+        return lab.equals("lab2") && !has("lab1")
+                ? Optional.of("step 2D needs lab 1, which is not in the submission")
+                : Optional.empty();
     }
 
     /** Checks the size before the code is stored, so that no later command has to process a larger package. */
     private static void requireSmallPackage(SortedMap<String, byte[]> code, Layer layer)
             throws RejectedSubmissionException {
         long bytes = code.entrySet().stream()
-                .filter(file -> file.getKey().startsWith(standardFolder(layer)))
+                .filter(file -> file.getKey().startsWith(folderOf(layer.lab())))
                 .mapToLong(file -> file.getValue().length)
                 .sum();
         if (bytes > SourceTree.MAX_BYTES) {
@@ -90,9 +131,9 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         }
     }
 
-    /** The folder, with a slash at the end, that contains the package of {@code layer} in a student's repository. */
-    private static String standardFolder(Layer layer) {
-        return layer.module() + "/" + SOURCE_FOLDER + "io/multiraft/" + layer.lab() + "/";
+    /** The folder, with a slash at the end, that contains the package of {@code lab} in a student's repository. */
+    public static String folderOf(String lab) {
+        return PackageFinder.usualFolder(lab);
     }
 
     /** Checks that the files can be written to a folder. */
@@ -110,57 +151,6 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                         "the path of a source file is too long, or is also that of a folder: " + path);
             }
         }
-    }
-
-    private static void copyPackage(SortedMap<String, byte[]> submitted, Layer layer, SortedMap<String, byte[]> code)
-            throws RejectedSubmissionException {
-        TreeSet<String> folders = packageFolders(submitted, layer.lab());
-        String standardFolder = standardFolder(layer);
-        List<String> standardFolders = folders.stream()
-                .filter(folder -> folder.endsWith(standardFolder))
-                .toList();
-        if (standardFolders.size() != 1 && folders.size() > 1) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    "the submission contains the package io.multiraft." + layer.lab() + " more than once: in "
-                            + String.join(" and ", folders) + "; hand in only one of them");
-        }
-        for (String folder : standardFolders.size() == 1 ? standardFolders : folders) {
-            submitted.tailMap(folder).forEach((path, content) -> {
-                if (path.startsWith(folder)
-                        && path.endsWith(".java")
-                        && !isInOtherSourceFolder(path.substring(folder.length()))) {
-                    code.put(standardFolder + path.substring(folder.length()), content);
-                }
-            });
-        }
-    }
-
-    /**
-     * Whether a file below the folder of a package belongs to another source folder. This is possible if the files of
-     * the package are in the top folder of the submission.
-     */
-    private static boolean isInOtherSourceFolder(String relativePath) {
-        return ("/" + relativePath).contains("/src/");
-    }
-
-    /** The folders, with a slash at the end, that contain the package of {@code lab}. Tests do not count. */
-    private static TreeSet<String> packageFolders(Map<String, byte[]> submitted, String lab) {
-        TreeSet<String> folders = new TreeSet<>();
-        submitted.forEach((path, content) -> {
-            Matcher declaration = PACKAGE.matcher(new String(content, StandardCharsets.UTF_8));
-            if (!("/" + path).contains("/src/test/")
-                    && declaration.find()
-                    && declaration.group(1).equals(lab)) {
-                String folder = path.substring(0, path.lastIndexOf('/') + 1);
-                String subpackage = declaration.group(2).replace('.', '/').replaceFirst("^/", "") + "/";
-                folders.add(
-                        !subpackage.equals("/") && ("/" + folder).endsWith("/" + subpackage)
-                                ? folder.substring(0, folder.length() - subpackage.length())
-                                : folder);
-            }
-        });
-        return folders;
     }
 
     /** A hash of all paths and contents. */

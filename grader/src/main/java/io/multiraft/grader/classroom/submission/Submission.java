@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import com.google.common.hash.Hashing;
 import io.multiraft.grader.load.Layer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,9 +27,6 @@ import java.util.stream.Stream;
 public record Submission(String name, Path path) {
     private static final String ARCHIVE_ENDINGS = "(?i)(\\.tar)?\\.[a-z0-9]+$";
 
-    /** File names can have 255 bytes. This limit leaves room for the file extensions of results and exports. */
-    private static final int MAX_NAME_BYTES = 200;
-
     /**
      * All submissions in {@code folder}, sorted by name. Each folder and each archive is one submission, and so is each
      * symbolic link, which is rejected later. Other files and hidden ones are ignored.
@@ -52,11 +47,7 @@ public record Submission(String name, Path path) {
         if (!Files.isDirectory(folder)) {
             throw new IllegalArgumentException("there is no folder " + folder);
         }
-        // the folder alone proves nothing, because a student can give a submission any name
-        if (Files.isDirectory(folder.resolve(Layer.RAFT.module())) && Files.isRegularFile(folder.resolve("pom.xml"))) {
-            throw new IllegalArgumentException(
-                    folder + " is a single repository; name the folder that contains all submissions");
-        }
+        requireNoSingleRepository(folder);
         List<Path> paths;
         try (Stream<Path> content = Files.list(folder)) {
             paths = content.filter(Submission::isSubmission).toList();
@@ -65,9 +56,19 @@ public record Submission(String name, Path path) {
         }
         if (paths.isEmpty()) {
             throw new IllegalArgumentException(
-                    folder + " contains no submissions; each folder or archive in it is one submission");
+                    folder
+                            + " contains no submissions; each folder or archive in it is one submission, and single files need --roster");
         }
         return assignNames(paths, earlierFiles);
+    }
+
+    /** Rejects a folder that is the repository of one student. */
+    public static void requireNoSingleRepository(Path folder) {
+        // the folder alone proves nothing, because a student can give a submission any name
+        if (Files.isDirectory(folder.resolve(Layer.RAFT.module())) && Files.isRegularFile(folder.resolve("pom.xml"))) {
+            throw new IllegalArgumentException(
+                    folder + " is a single repository; name the folder that contains all submissions");
+        }
     }
 
     private static List<Submission> assignNames(List<Path> paths, Map<String, String> earlierFiles) {
@@ -86,7 +87,7 @@ public record Submission(String name, Path path) {
                     boolean isUnique = uses.get(shortName(path).toLowerCase(Locale.ROOT)) == 1;
                     String name = earlierNames.getOrDefault(
                             path.getFileName().toString(), isUnique ? shortName(path) : fullName(path));
-                    return new Submission(unusedName(name, used), path);
+                    return new Submission(FileNames.unused(FileNames.portable(name), used), path);
                 })
                 .sorted(Comparator.comparing(Submission::name))
                 .toList();
@@ -97,27 +98,6 @@ public record Submission(String name, Path path) {
         return path.getFileName().toString();
     }
 
-    /**
-     * Returns a variant of {@code name} that is not in {@code used}, and adds it to this set. Two submissions with the
-     * same name would share a result.
-     */
-    private static String unusedName(String name, Set<String> used) {
-        String unused = name;
-        while (!used.add(shortened(unused).toLowerCase(Locale.ROOT))) {
-            unused += "_";
-        }
-        return shortened(unused);
-    }
-
-    /** Replaces the end of a name that is too long by a hash. */
-    private static String shortened(String name) {
-        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-        return bytes.length <= MAX_NAME_BYTES
-                ? name
-                : name.substring(0, name.offsetByCodePoints(0, 40)) + "-"
-                        + Hashing.sha256().hashBytes(bytes).toString().substring(0, 16);
-    }
-
     private static boolean isRenamed(Path path) {
         return !fullName(path).equals(path.getFileName().toString());
     }
@@ -126,7 +106,12 @@ public record Submission(String name, Path path) {
         String name = path.getFileName().toString();
         return !name.startsWith(".")
                 && !name.equals("__MACOSX")
-                && (Files.isDirectory(path) || ArchiveReader.isArchive(path) || Files.isSymbolicLink(path));
+                && (Files.isDirectory(path) || isArchive(name) || Files.isSymbolicLink(path));
+    }
+
+    /** Whether a file is named like an archive, even if its format is not supported. */
+    public static boolean isArchive(String fileName) {
+        return ArchiveReader.isArchive(fileName);
     }
 
     /** The name of a folder or archive without its file extension. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,8 +24,8 @@ final class SubmissionReader {
     private SubmissionReader() {}
 
     /**
-     * Reads the source files in {@code path}. If a folder contains none, reads a Git repository or a single archive in
-     * it, because some learning platforms deliver submissions in this form.
+     * Reads the source files in {@code path}. Archives in a folder count as subfolders. If a folder contains no
+     * source files, reads a Git repository in it.
      */
     static SourceFiles read(Path path) throws RejectedSubmissionException {
         SourceFiles sources = new SourceFiles();
@@ -33,12 +34,15 @@ final class SubmissionReader {
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
         } else if (Files.isRegularFile(path)) {
-            ArchiveProcess.read(requireValidEncoding(path), sources);
+            ArchiveProcess.read(requireValidEncoding(path), "", sources);
         } else { // reading a named pipe would block forever
             throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a special file");
         }
-        if (sources.isEmpty()) {
-            throw new RejectedSubmissionException(Reason.EMPTY, "the submission contains no Java files");
+        if (sources.isEmpty() && !sources.problems().isEmpty()) {
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE, sources.problems().get(0));
+        } else if (sources.isEmpty()) {
+            throw RejectedSubmissionException.empty();
         }
         return sources;
     }
@@ -64,11 +68,29 @@ final class SubmissionReader {
         }
         if (sources.isEmpty() && !content.repositories.isEmpty()) {
             GitRepository.readLastCommit(requireValidEncoding(content.repositories.get(0)), sources);
-        } else if (sources.isEmpty() && content.archives.size() == 1) {
-            ArchiveProcess.read(requireValidEncoding(content.archives.get(0)), sources);
-        } else if (sources.isEmpty() && content.archives.size() > 1) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the submission consists of several archives; hand in only one");
+        } else {
+            readArchives(folder, content.archives, sources);
+        }
+    }
+
+    /** A jar is opened only if it is all there is. */
+    private static void readArchives(Path folder, List<Path> all, SourceFiles sources) {
+        List<Path> archives = all.stream()
+                .filter(archive -> (sources.isEmpty() && all.size() == 1)
+                        || SourceFiles.isInnerArchive(FileAccess.relativePath(folder, archive)))
+                .sorted()
+                .toList();
+        if (archives.size() > ArchiveReader.MAX_INNER_ARCHIVES) {
+            sources.addProblem("archives are not opened if a folder has more than " + ArchiveReader.MAX_INNER_ARCHIVES);
+            return;
+        }
+        for (Path archive : archives) {
+            try {
+                ArchiveProcess.read(
+                        requireValidEncoding(archive), FileAccess.relativePath(folder, archive) + "/", sources);
+            } catch (RejectedSubmissionException e) {
+                sources.addProblem(e.getMessage());
+            }
         }
     }
 
@@ -105,7 +127,7 @@ final class SubmissionReader {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (attributes.isRegularFile()) {
-                boolean archive = ArchiveReader.isArchive(file)
+                boolean archive = ArchiveReader.isArchive(file.getFileName().toString())
                         && !file.getFileName().toString().startsWith(".");
                 (archive ? archives : files).add(file);
             }

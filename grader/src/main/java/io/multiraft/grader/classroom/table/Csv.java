@@ -8,6 +8,16 @@ import java.util.stream.Collectors;
 public final class Csv {
     private Csv() {}
 
+    /** A file with these lines. */
+    static String file(List<List<String>> lines) {
+        return markedAsUtf8(lines.stream().map(Csv::line).collect(Collectors.joining()));
+    }
+
+    /** Adds a byte order mark if {@code text} is not ASCII. Excel would otherwise use the encoding of Windows. */
+    public static String markedAsUtf8(String text) {
+        return text.chars().allMatch(character -> character < 0x80) ? text : "\uFEFF" + text;
+    }
+
     /** A line with {@code cells}, including the line terminator. */
     public static String line(List<String> cells) {
         return cells.stream().map(Csv::cell).collect(Collectors.joining(",")) + "\r\n";

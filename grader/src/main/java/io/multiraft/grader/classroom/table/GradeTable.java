@@ -2,33 +2,31 @@
 package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.course.Names;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The grades of a class.
  *
  * @param labs labs with results, sorted by name
- * @param rows one for each student or team, sorted by name
+ * @param rows one for each student of the roster, and one for each other submission
  * @param steps how many submissions have completed each step, and why others have not
+ * @param notes what the instructor should know, for example about rules without an effect
  */
-public record GradeTable(List<String> labs, List<Row> rows, List<StepStatistics> steps) {
+public record GradeTable(
+        Optional<Roster> roster, List<String> labs, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
 
     /**
-     * The grades of one student or team.
+     * The grades of one student, or of one submission that belongs to nobody in a roster.
      *
+     * @param name the key of the student, or the name of the submission
      * @param grades by lab
      * @param total weighted average of the labs, in percent of the possible points
      */
-    record Row(String name, Map<String, LabGrade> grades, double total) {}
+    public record Row(String name, Optional<Student> student, Map<String, LabGrade> grades, double total) {}
 
     /**
      * Creates the table of the results in {@code folder}.
@@ -37,75 +35,11 @@ public record GradeTable(List<String> labs, List<Row> rows, List<StepStatistics>
      *     lack a weight
      */
     public static GradeTable of(ResultFolder folder, GradingRules rules) {
-        List<String> labs = folder.labs();
-        Map<String, List<String>> submissions = new LinkedHashMap<>();
-        labs.forEach(lab -> submissions.put(lab, folder.submissionNames(lab)));
-        TreeSet<String> names = new TreeSet<>();
-        submissions.values().forEach(names::addAll);
-        checkRules(rules, labs, names);
-        List<Row> rows = new ArrayList<>();
-        List<SubmissionResult> results = new ArrayList<>();
-        for (String name : names) {
-            Map<String, LabGrade> grades = new LinkedHashMap<>();
-            int freeDays = rules.late().freeDays();
-            for (String lab : labs) {
-                Optional<SubmissionResult> result = folder.result(lab, name);
-                result.ifPresent(results::add);
-                int daysLate = rules.daysLate().getOrDefault(lab, Map.of()).getOrDefault(name, 0);
-                int freeDaysUsed = Math.min(freeDays, daysLate);
-                freeDays -= freeDaysUsed;
-                LabGrade withoutResult =
-                        submissions.get(lab).contains(name) ? LabGrade.NOT_GRADED : LabGrade.NOT_HANDED_IN;
-                grades.put(
-                        lab,
-                        result.map(each -> LabGrade.of(
-                                        each, rules.late(), daysLate, freeDaysUsed, corrections(rules, lab, name)))
-                                .orElse(withoutResult));
-            }
-            rows.add(new Row(name, grades, total(grades, rules)));
-        }
-        return new GradeTable(labs, rows, StepStatistics.of(results));
+        return new GradeCalculation(folder, rules).table();
     }
 
-    private static List<GradingRules.Correction> corrections(GradingRules rules, String lab, String submission) {
-        return rules.corrections().stream()
-                .filter(each -> each.lab().equals(lab) && each.submission().equals(submission))
-                .toList();
-    }
-
-    private static double total(Map<String, LabGrade> grades, GradingRules rules) {
-        double sum = 0;
-        double weights = 0;
-        for (Map.Entry<String, LabGrade> grade : grades.entrySet()) {
-            double weight = rules.weight(grade.getKey());
-            sum += weight * grade.getValue().fractionOfMax();
-            weights += weight;
-        }
-        return weights == 0 ? 0 : 100 * sum / weights;
-    }
-
-    /** Rejects unknown names, which would have no effect, and missing weights. */
-    private static void checkRules(GradingRules rules, List<String> labs, TreeSet<String> submissions) {
-        rules.labs()
-                .filter(lab -> LabStep.ALL.stream().noneMatch(step -> step.lab().equals(lab)))
-                .findFirst()
-                .ifPresent(lab -> {
-                    throw new IllegalArgumentException("the rules contain the lab " + lab + ", which does not exist");
-                });
-        Stream.concat(
-                        rules.daysLate().values().stream().flatMap(days -> days.keySet().stream()),
-                        rules.corrections().stream().map(GradingRules.Correction::submission))
-                .filter(name -> !submissions.contains(name))
-                .findFirst()
-                .ifPresent(name -> {
-                    throw new IllegalArgumentException("the rules contain the submission " + name
-                            + ", which does not exist" + Names.suggestion(name, submissions.stream()));
-                });
-        for (String lab : labs) {
-            if (!rules.weights().isEmpty() && !rules.weights().containsKey(lab)) {
-                throw new IllegalArgumentException(
-                        "the rules contain no weight for " + lab + "; use 0 if it does not count");
-            }
-        }
+    /** The points that can be earned in {@code lab}. */
+    long max(String lab) {
+        return rows.stream().mapToLong(row -> row.grades().get(lab).max()).max().orElse(0);
     }
 }

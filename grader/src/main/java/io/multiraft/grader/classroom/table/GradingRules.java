@@ -1,47 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
-import io.multiraft.grader.course.Names;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * How the points of the labs become grades. Instructors write these rules to a TOML file.
+ * How the points of the labs become grades. Instructors write these rules to a TOML file. Students are named as in that
+ * file.
  *
  * @param weights how much each lab counts, for example {@code lab1 = 30}; if empty, all labs count the same
  * @param late the penalty for late submissions
- * @param daysLate how many days late each submission was, by lab and then by the name of the submission
+ * @param timeZone the zone of the times that a platform gives without one; if empty, it is that of the deadline
+ * @param deadlines by lab
+ * @param extensions by lab and then by student
+ * @param daysLate how many days late each submission was, by lab and then by student; this overrides a deadline
  * @param corrections points that an instructor adds or takes away
  */
 public record GradingRules(
         Map<String, Double> weights,
         LateRule late,
-        @JsonProperty("days-late") Map<String, Map<String, Integer>> daysLate,
+        Optional<ZoneId> timeZone,
+        Map<String, ZonedDateTime> deadlines,
+        Map<String, Map<String, Extension>> extensions,
+        Map<String, Map<String, Double>> daysLate,
         List<Correction> corrections) {
 
     /** The rules that apply if there is no file: all labs count the same, and no points are deducted or added. */
-    public static final GradingRules NONE = new GradingRules(null, null, null, null);
+    public static final GradingRules NONE =
+            new GradingRules(Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), List.of());
 
     /**
      * The penalty for late submissions.
      *
-     * @param percentPerDay percentage of the earned points that is lost for each late day
+     * @param percentPerDay percentage of the earned points that is lost for each late day; null if none is set
      * @param freeDays number of late days without a penalty that each student has, for all labs together
      * @param maxDays a submission that is late by more than this many days gets no points; null for no limit
      */
-    public record LateRule(
-            @JsonProperty("percent-per-day") double percentPerDay,
-            @JsonProperty("free-days") int freeDays,
-            @JsonProperty("max-days") Integer maxDays) {}
+    public record LateRule(Double percentPerDay, double freeDays, Double maxDays) {
+        static final LateRule NONE = new LateRule(null, 0, null);
+
+        /** Whether it says what being late costs. */
+        boolean isSet() {
+            return percentPerDay != null || maxDays != null;
+        }
+
+        /** The percentage of the points that is lost. */
+        double percent(double daysLate, double freeDaysUsed) {
+            return maxDays != null && daysLate > maxDays
+                    ? 100
+                    : Math.min(100, (daysLate - freeDaysUsed) * Objects.requireNonNullElse(percentPerDay, 0.0));
+        }
+    }
+
+    /**
+     * A later deadline for one student or team.
+     *
+     * @param until the new deadline; null if it is {@code days} after that of the lab
+     */
+    public record Extension(ZonedDateTime until, double days) {}
 
     /**
      * Points that an instructor adds or takes away.
@@ -49,18 +70,7 @@ public record GradingRules(
      * @param points negative to take points away
      * @param why the reason, which the grade table shows as a remark
      */
-    public record Correction(
-            @JsonProperty(required = true) String submission,
-            @JsonProperty(required = true) String lab,
-            @JsonProperty(required = true) double points,
-            @JsonProperty(required = true) String why) {}
-
-    public GradingRules {
-        weights = weights == null ? Map.of() : Map.copyOf(weights);
-        late = late == null ? new LateRule(0, 0, null) : late;
-        daysLate = daysLate == null ? Map.of() : Map.copyOf(daysLate);
-        corrections = corrections == null ? List.of() : List.copyOf(corrections);
-    }
+    public record Correction(String submission, String lab, double points, String why) {}
 
     /**
      * Reads a TOML file.
@@ -68,35 +78,7 @@ public record GradingRules(
      * @throws IllegalArgumentException if the file does not exist or is not valid
      */
     public static GradingRules read(Path file) {
-        if (!Files.isRegularFile(file)) {
-            throw new IllegalArgumentException("there is no file " + file);
-        }
-        try {
-            return new TomlMapper().readValue(Files.readString(file), GradingRules.class);
-        } catch (UnrecognizedPropertyException e) {
-            String suggestion = Names.suggestion(
-                    e.getPropertyName(), e.getKnownPropertyIds().stream().map(String::valueOf));
-            throw new IllegalArgumentException(file + ": there is no rule " + e.getPropertyName() + suggestion, e);
-        } catch (JsonProcessingException e) {
-            String line = e.getLocation() == null || e.getLocation().getLineNr() < 0
-                    ? ""
-                    : ":" + e.getLocation().getLineNr();
-            String advice = e.getOriginalMessage().startsWith("Unknown token")
-                    ? "; put texts in quotes, and also names with spaces or non-ASCII letters"
-                    : "";
-            throw new IllegalArgumentException(file + line + ": " + e.getOriginalMessage() + advice, e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** All labs that the rules name. */
-    Stream<String> labs() {
-        return Stream.of(
-                        weights.keySet().stream(),
-                        daysLate.keySet().stream(),
-                        corrections.stream().map(Correction::lab))
-                .flatMap(names -> names);
+        return new RulesFile(file).rules();
     }
 
     /** The weight of {@code lab}. */

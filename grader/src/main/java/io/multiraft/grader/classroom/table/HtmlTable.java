@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.table;
 
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -45,6 +46,8 @@ public final class HtmlTable {
     /** The page for {@code table}. */
     public static String page(GradeTable table) {
         HtmlTable page = new HtmlTable(table);
+        table.notes()
+                .forEach(note -> page.html.append("<p>").append(escaped(note)).append("</p>\n"));
         page.addStepTable();
         page.addSubmissionTable();
         return page.html.append("</html>\n").toString();
@@ -93,7 +96,8 @@ public final class HtmlTable {
         }
         html.append("<th>remarks\n");
         for (GradeTable.Row row : table.rows()) {
-            html.append("<tr><td>").append(escaped(row.name()));
+            html.append("<tr><td>")
+                    .append(escaped(row.student().map(Student::toString).orElse(row.name())));
             html.append("<td class=number><b>")
                     .append(Numbers.text(row.total()))
                     .append("</b>");

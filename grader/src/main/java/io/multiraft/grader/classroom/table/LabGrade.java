@@ -3,59 +3,107 @@ package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The grade of one submission for one lab.
  *
  * @param result what the grader has found; null if there is no result
  * @param points the points that count, after the late penalty and manual corrections; never negative
+ * @param max the points that can be earned; 0 if this is not known yet
+ * @param isFinal false if the submission still has to be graded
  * @param remarks notes for the grade table, for example about late days and manual corrections
  */
-record LabGrade(SubmissionResult result, double points, List<String> remarks) {
+public record LabGrade(SubmissionResult result, double points, long max, boolean isFinal, List<String> remarks) {
 
-    /** The grade of somebody who has handed in nothing. */
-    static final LabGrade NOT_HANDED_IN = new LabGrade(null, 0, List.of("not handed in"));
+    /** The grade of somebody without a result, for the given {@code reason}. */
+    static LabGrade withoutResult(String reason, long max, boolean isFinal) {
+        return new LabGrade(null, 0, max, isFinal, List.of(reason));
+    }
 
-    /** The grade of a submission that still has to be graded. */
-    static final LabGrade NOT_GRADED = new LabGrade(null, 0, List.of("not graded yet"));
-
-    /**
-     * Computes the grade: applies the late penalty and the instructor's manual corrections to a result.
-     *
-     * @param freeDaysUsed the number of late days that are exempt from the daily penalty; at most {@code daysLate}
-     * @param corrections points that the instructor adds or subtracts by hand for this submission and lab
-     */
-    static LabGrade of(
-            SubmissionResult result, LateRule rule, int daysLate, int freeDaysUsed, List<Correction> corrections) {
+    /** The points that the grader has given. */
+    static LabGrade of(SubmissionResult result) {
         List<String> remarks = new ArrayList<>();
         if (result.status() != Status.GRADED) {
-            remarks.add(result.status().description());
+            remarks.add(result.status().description()
+                    + (result.arrival() != null && result.status() == Status.UNREADABLE
+                            ? " (" + result.reason() + ")"
+                            : ""));
         }
         if (result.regradeReason() != null) {
             remarks.add("graded again: " + result.regradeReason());
         }
-        double points = result.score();
-        if (daysLate > 0) {
-            boolean tooLate = rule.maxDays() != null && daysLate > rule.maxDays();
-            double percent = tooLate ? 100 : Math.min(100, (daysLate - freeDaysUsed) * rule.percentPerDay());
-            points *= 1 - percent / 100;
-            remarks.add(daysLate + (daysLate == 1 ? " day late" : " days late")
-                    + (freeDaysUsed > 0 ? " (" + freeDaysUsed + " free)" : "") + ": -" + Numbers.text(percent) + "%");
+        Arrival arrival = result.arrival();
+        if (arrival != null) {
+            if (arrival.team() != null) {
+                remarks.add("handed in as a team (" + arrival.team() + ")");
+            }
+            remarks.addAll(arrival.remarks());
+            if (remarks.stream().noneMatch(remark -> remark.contains("2D needs")) && isHeldBackByRaft(result)) {
+                remarks.add("step 2D needs lab 1, whose tests the submission does not pass");
+            }
         }
+        return new LabGrade(result, result.score(), result.max(), result.status() != Status.ERROR, remarks);
+    }
+
+    private static boolean isHeldBackByRaft(SubmissionResult result) {
+        return result.report() != null
+                && result.report().labs().stream()
+                        .flatMap(lab -> lab.steps().stream())
+                        .flatMap(step -> step.tests().stream())
+                        .anyMatch(test -> test.failure() != null
+                                && test.failure().message().startsWith("2D needs"));
+    }
+
+    /**
+     * Applies the late penalty.
+     *
+     * @param freeDaysUsed the number of late days that are exempt from the daily penalty
+     */
+    LabGrade late(Lateness.Delay delay, LateRule rule, double freeDaysUsed) {
+        LabGrade grade = delay.remark().isEmpty() ? this : with(points, delay.remark());
+        if (delay.days() == 0) {
+            return grade;
+        }
+        double percent = rule.percent(delay.days(), freeDaysUsed);
+        return grade.with(
+                points * (1 - percent / 100),
+                Numbers.exact(delay.days())
+                        + (delay.days() == 1 ? " day late" : " days late")
+                        + (freeDaysUsed > 0 ? " (" + Numbers.exact(freeDaysUsed) + " free)" : "")
+                        + (rule.isSet()
+                                ? ": -" + Numbers.text(percent) + "%"
+                                : ": no rule for late submissions is set"));
+    }
+
+    /** Adds or subtracts the points of {@code corrections}. */
+    LabGrade corrected(List<Correction> corrections) {
+        LabGrade grade = this;
         for (Correction correction : corrections) {
-            points += correction.points();
-            remarks.add(
+            grade = grade.with(
+                    grade.points + correction.points(),
                     (correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()) + ": " + correction.why());
         }
-        return new LabGrade(result, Math.max(0, points), remarks);
+        return new LabGrade(result, Math.max(0, grade.points), max, isFinal, grade.remarks);
+    }
+
+    /** This grade with other points and one more remark. */
+    LabGrade with(double newPoints, String remark) {
+        return new LabGrade(
+                result,
+                newPoints,
+                max,
+                isFinal,
+                Stream.concat(remarks.stream(), Stream.of(remark)).toList());
     }
 
     /** The points divided by the maximum. Manual corrections can raise this fraction above 1. */
     double fractionOfMax() {
-        return result == null || result.max() == 0 ? 0 : points / result.max();
+        return max == 0 ? 0 : points / max;
     }
 }

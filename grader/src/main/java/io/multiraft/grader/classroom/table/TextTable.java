@@ -2,11 +2,14 @@
 package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows a {@link GradeTable} in a terminal or as CSV. */
 public final class TextTable {
@@ -18,8 +21,10 @@ public final class TextTable {
     public static List<String> lines(GradeTable table) {
         List<List<String>> cells = new ArrayList<>();
         cells.add(header(table));
-        table.rows().forEach(row -> cells.add(cells(table, row)));
-        List<String> lines = new ArrayList<>(aligned(cells));
+        table.rows()
+                .forEach(row -> cells.add(
+                        cells(table, row).stream().map(UntrustedText::printable).toList()));
+        List<String> lines = new ArrayList<>(aligned(cells, table.roster().isPresent() ? 2 : 1));
         lines.add("");
         lines.add("step  full marks  not started  violated most often");
         table.steps().forEach(step -> lines.add(describe(step)));
@@ -28,13 +33,14 @@ public final class TextTable {
 
     /** The table as CSV. */
     public static String csv(GradeTable table) {
-        StringBuilder csv = new StringBuilder(Csv.line(header(table)));
-        table.rows().forEach(row -> csv.append(Csv.line(cells(table, row))));
-        return csv.toString();
+        return Csv.file(Stream.concat(
+                        Stream.of(header(table)), table.rows().stream().map(row -> cells(table, row)))
+                .toList());
     }
 
     private static List<String> header(GradeTable table) {
-        List<String> header = new ArrayList<>(List.of("submission"));
+        List<String> header =
+                new ArrayList<>(table.roster().isPresent() ? List.of("student", "name") : List.of("submission"));
         header.addAll(table.labs());
         header.addAll(List.of("total", "remarks"));
         return header;
@@ -42,6 +48,8 @@ public final class TextTable {
 
     private static List<String> cells(GradeTable table, GradeTable.Row row) {
         List<String> cells = new ArrayList<>(List.of(row.name()));
+        table.roster()
+                .ifPresent(roster -> cells.add(row.student().map(Student::name).orElse("")));
         table.labs().forEach(lab -> cells.add(Numbers.text(row.grades().get(lab).points())));
         cells.add(Numbers.text(row.total()));
         cells.add(remarks(row));
@@ -76,8 +84,8 @@ public final class TextTable {
         return violation.getKey() + " (" + violation.getValue() + ")";
     }
 
-    /** Aligns all columns: the first and the last to the left, and the numbers between them to the right. */
-    private static List<String> aligned(List<List<String>> rows) {
+    /** Aligns all columns: the names and the last one to the left, and the numbers between them to the right. */
+    private static List<String> aligned(List<List<String>> rows, int nameColumns) {
         int columns = rows.get(0).size();
         int[] widths = new int[columns];
         rows.forEach(row -> {
@@ -90,7 +98,7 @@ public final class TextTable {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
                 String padding = " ".repeat(widths[i] - width(row.get(i)));
-                boolean left = i == 0 || i == columns - 1;
+                boolean left = i < nameColumns || i == columns - 1;
                 line.append(i == 0 ? "" : "  ").append(left ? row.get(i) + padding : padding + row.get(i));
             }
             lines.add(line.toString().stripTrailing());

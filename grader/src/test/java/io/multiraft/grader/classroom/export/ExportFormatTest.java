@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.run.Json;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,6 +41,14 @@ class ExportFormatTest {
     @EnumSource
     void theResultOfASubmissionThatDoesNotCompileIsConverted(ExportFormat format) throws IOException {
         assertMatchesFile(format, "not-compiled");
+    }
+
+    @Test
+    void classroom50IsRefusedWithoutTheValuesThatItRequires() {
+        SubmissionResult result = Json.read(FILES.resolve("graded.result.json"), SubmissionResult.class);
+        ExportFormat.Context context = new ExportFormat.Context(Set.of(), Map.of("CLASSROOM", "a"), Instant.EPOCH);
+        assertThatThrownBy(() -> ExportFormat.CLASSROOM50.convert(result, context))
+                .hasMessageContaining("SUBMISSION_TAG, COMMIT_URL");
     }
 
     private static void assertMatchesFile(ExportFormat format, String name) throws IOException {

@@ -179,7 +179,7 @@ class StudentCodeTest {
         assertRejected(Reason.UNREADABLE, "too long");
         zip("eve.zip", StandardCharsets.UTF_8, "A.java", SOURCE, "A.java/src.java", "class B {}");
         assertRejected(Reason.UNREADABLE, "also that of a folder");
-        zip("eve.zip", StandardCharsets.UTF_8, "\033[2J/A.java", SOURCE, "b/A.java", SOURCE);
+        zip("eve.zip", StandardCharsets.UTF_8, "\033[2J/A.java", SOURCE, "b/A.java", SOURCE + " ");
         assertRejected(Reason.UNREADABLE, "in ?[2J/ and b/");
     }
 
@@ -220,9 +220,9 @@ class StudentCodeTest {
 
     @Test
     void aPackageMustNotOccurTwice() throws IOException {
-        write(submissions.resolve("ian/new/MyRaft.java"), SOURCE);
-        write(submissions.resolve("ian/old/MyRaft.java"), SOURCE);
-        assertRejected(Reason.UNREADABLE, "more than once: in new/ and old/");
+        write(submissions.resolve("ian/monday/MyRaft.java"), SOURCE + " ");
+        write(submissions.resolve("ian/tuesday/MyRaft.java"), SOURCE);
+        assertRejected(Reason.UNREADABLE, "more than once: in monday/ and tuesday/");
     }
 
     @Test

@@ -92,9 +92,9 @@ class GradeTableTest {
         assertThatThrownBy(() -> table("[weights]\nlab1 = 1"))
                 .hasMessage("the rules contain no weight for lab2; use 0 if it does not count");
         assertThatThrownBy(() -> table("[days-late.lab11]\nzoe = 1"))
-                .hasMessage("the rules contain the lab lab11, which does not exist");
+                .hasMessageEndingWith("class.toml:1: there is no lab lab11; the labs are lab1 to lab4");
         assertThatThrownBy(() -> table("[weight]\nlab1 = 1"))
-                .hasMessageEndingWith("class.toml: there is no rule weight (did you mean weights?)");
+                .hasMessageEndingWith("class.toml:1: there is no rule weight (did you mean weights?)");
         assertThatThrownBy(() -> table("[weights]\nlab1 = = 1")).hasMessageContaining("class.toml:2: ");
     }
 

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.RosterReader;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** Who is in the class, and whose a file is. The results folder remembers these options. */
+final class RosterOptions {
+    @Option(
+            names = "--roster",
+            paramLabel = "FILE",
+            description = "Class list as CSV or xlsx. Files are then assigned to its students by id, login or name.")
+    private Path file;
+
+    @Option(
+            names = "--teams",
+            paramLabel = "COLUMN",
+            description = "Column of the roster with the teams, or none. Default: a column such as Team, Group or 小组.")
+    private String teams;
+
+    @Option(
+            names = "--assign",
+            paramLabel = "FILE=WHO",
+            description =
+                    "The owner of a file in SUBMISSIONS, or " + Intake.NOBODY + " to leave it out. May be repeated.")
+    private List<String> assignments = List.of();
+
+    /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
+    Optional<Roster> roster(ResultFolder results, Consumer<String> out) {
+        Optional<Roster> stored = results.roster();
+        Optional<Roster> roster = file == null
+                ? stored
+                : Optional.of(RosterReader.read(file, out))
+                        .map(read -> stored.map(read::replacing).orElse(read));
+        if (roster.isEmpty() && (teams != null || !assignments.isEmpty())) {
+            throw new IllegalArgumentException("--teams and --assign need --roster");
+        }
+        roster = roster.map(each -> teams == null ? each : each.withTeams(teams));
+        roster.ifPresent(each -> out.accept(describe(each)));
+        if (stored.isPresent()) {
+            Set<String> keys =
+                    roster.orElseThrow().students().stream().map(Student::key).collect(Collectors.toSet());
+            stored.get().students().stream()
+                    .filter(student -> !keys.contains(student.key()))
+                    .forEach(student -> out.accept("  no longer in the roster: " + student));
+        }
+        return roster;
+    }
+
+    private static String describe(Roster roster) {
+        int teams = roster.teams().size();
+        return "roster: " + Quantity.of(roster.students().size(), "student")
+                + (teams == 0
+                        ? ""
+                        : " and " + Quantity.of(teams, "team") + " from the column " + roster.teamColumn()
+                                + " (if they do not hand in together, add --teams none)");
+    }
+
+    /** The owners that {@code --assign} names, by file. */
+    Map<String, String> assigned(StudentIndex index) {
+        Map<String, String> assigned = new TreeMap<>();
+        for (String assignment : assignments) {
+            int separator = assignment.lastIndexOf('=');
+            if (separator < 1) {
+                throw new IllegalArgumentException("--assign must have the form FILE=WHO, for example final.zip=1001");
+            }
+            String who = assignment.substring(separator + 1);
+            if (!who.equals(Intake.NOBODY) && index.named(who).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--assign: " + who + " is not in the roster" + index.suggestion(who));
+            }
+            assigned.put(assignment.substring(0, separator).replace('\\', '/').replaceFirst("/$", ""), who);
+        }
+        return assigned;
+    }
+}

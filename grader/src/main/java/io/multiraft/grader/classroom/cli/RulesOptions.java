@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradingRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The rules by which points become grades. */
+final class RulesOptions {
+    @Option(
+            names = "--rules",
+            paramLabel = "FILE",
+            description = "TOML file with weights, deadlines, rules for late submissions, and corrections. Default: "
+                    + ResultFolder.RULES + " in the folder with the results, if it exists.")
+    private Path file;
+
+    /** The grades of the class in {@code results}. */
+    GradeTable table(ResultFolder results) {
+        Path chosen = file == null ? results.rulesFile() : file;
+        return GradeTable.of(
+                results, file != null || Files.exists(chosen) ? GradingRules.read(chosen) : GradingRules.NONE);
+    }
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+import io.multiraft.grader.classroom.roster.Match;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
+import java.math.BigInteger;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a learning platform says about a file or folder, usually in its name. The part of the name that the student has
+ * chosen does not count.
+ *
+ * @param who the part that names the student; the whole name if it is not that of a known platform
+ * @param account the platform's own number of the student; empty if there is none
+ * @param time as in {@link Arrival#time}
+ * @param sequence a number that is higher for later uploads; null if there is none
+ */
+record Label(Platform platform, String who, String account, String time, boolean isLate, BigInteger sequence) {
+
+    /** The platforms whose names have a known structure. */
+    enum Platform {
+        /** {@code lindaya_LATE_1001_50007_lab1.zip}. */
+        CANVAS,
+        /** {@code Daya Lin_4711_assignsubmission_file}. */
+        MOODLE,
+        /** {@code Lab 1_dlin_attempt_2027-03-01-21-15-00_lab1.zip}. */
+        BLACKBOARD,
+        /** {@code 4711-815 - Daya Lin - Mar 1, 2027 915 PM}. */
+        BRIGHTSPACE,
+        /** Any name, for example {@code 0020270001-王小明.zip}. */
+        OTHER
+    }
+
+    private static final Pattern CANVAS = Pattern.compile("([^_]*)_(?i:(LATE)_)?(\\d+)_(\\d+)_.+");
+    private static final Pattern MOODLE = Pattern.compile("(.*?)_(\\d+)_assign(?:submission|feedback)_.*");
+    private static final Pattern BLACKBOARD =
+            Pattern.compile("(?i)(.*?)_(?:attempt|尝试|嘗試|versuch|poging|tentative|intento"
+                    + "|tentativa|tentativo)_(\\d{4}-\\d\\d-\\d\\d)-(\\d\\d)-(\\d\\d)-(\\d\\d).*");
+    private static final Pattern BRIGHTSPACE = Pattern.compile("(\\d+)-\\d+ - (.+?) ?- ([^-]*\\d{4}.*?)(?: - .*)?");
+    private static final Pattern BRIGHTSPACE_TIME = Pattern.compile(
+            "(?i)(?:(?<day1>\\d{1,2}) )?(?<month>[a-z]{3})[a-z]*\\.?"
+                    + "(?: (?<day2>\\d{1,2}))?,? (?<year>\\d{4}),? (?<hour>\\d{1,2})\\D?(?<minute>\\d\\d)(?:\\D(?<half>[AP])M)?(?![\\d]).*");
+
+    /** The label of the file or folder with this name. */
+    static Label of(String name) {
+        Matcher moodle = MOODLE.matcher(name);
+        Matcher blackboard = BLACKBOARD.matcher(name);
+        Matcher brightspace = BRIGHTSPACE.matcher(name);
+        Matcher canvas = CANVAS.matcher(name);
+        if (moodle.matches()) {
+            return new Label(Platform.MOODLE, moodle.group(1), moodle.group(2), null, false, null);
+        } else if (blackboard.matches()) {
+            String who = blackboard.group(1);
+            String time = blackboard.replaceFirst("$2T$3:$4:$5");
+            return new Label(Platform.BLACKBOARD, who, "", valid(time), false, null);
+        } else if (brightspace.matches()) {
+            return new Label(
+                    Platform.BRIGHTSPACE,
+                    brightspace.group(2),
+                    brightspace.group(1),
+                    brightspaceTime(brightspace.group(3)),
+                    false,
+                    null);
+        } else if (canvas.matches() && !canvas.group(1).matches("\\d+|(?i:lab|hw)\\d*")) {
+            return new Label(
+                    Platform.CANVAS,
+                    canvas.group(1),
+                    canvas.group(3),
+                    null,
+                    canvas.group(2) != null,
+                    new BigInteger(canvas.group(4)));
+        }
+        String who = name.replaceFirst(
+                "(?i)(\\.tar|\\.java)?\\.(zip|jar|tar|t?gz|t?bz2?|t?xz|zst|7z|rar|git|java|pdf|docx?|txt|html?)$", "");
+        return new Label(Platform.OTHER, who, "", null, name.contains("_LATE_"), null);
+    }
+
+    private static String brightspaceTime(String text) {
+        Matcher time = BRIGHTSPACE_TIME.matcher(text);
+        if (!time.matches() || (time.group("day1") == null) == (time.group("day2") == null)) {
+            return null;
+        }
+        int month = List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+                .indexOf(time.group("month").toLowerCase(Locale.ROOT));
+        int hour = Integer.parseInt(time.group("hour"));
+        if (time.group("half") != null) {
+            hour = hour % 12 + (time.group("half").equalsIgnoreCase("P") ? 12 : 0);
+        }
+        int day = Integer.parseInt(Objects.requireNonNullElse(time.group("day1"), time.group("day2")));
+        return valid(String.format(
+                Locale.ROOT,
+                "%s-%02d-%02dT%02d:%s:00",
+                time.group("year"),
+                month + 1,
+                day,
+                hour,
+                time.group("minute")));
+    }
+
+    /** {@code time} if such a time exists, or else null. */
+    static String valid(String time) {
+        try {
+            DateTimeFormatter.ISO_DATE_TIME.parse(time);
+            return time;
+        } catch (DateTimeParseException e) {
+            return null;
+        }
+    }
+
+    Label withTime(String newTime) {
+        return new Label(platform, who, account, newTime, isLate, sequence);
+    }
+
+    /**
+     * The students that this label names. A platform's own number is compared only with a roster of that platform,
+     * because it may happen to be the id of another student.
+     */
+    Match match(StudentIndex index) {
+        return switch (platform) {
+            case CANVAS -> matchCanvas(index);
+            case MOODLE -> {
+                List<Student> participant = index.withAccount("Participant " + account);
+                Match byName = index.match(who);
+                // the numbers differ between assignments, so the name comes first
+                yield byName.mentionsAnybody() || !who.matches("(?i)participant|teilnehmer\\S*|参与者")
+                        ? byName.narrowedBy(Match.of(participant))
+                        : Match.of(participant);
+            }
+            case BLACKBOARD -> {
+                List<Student> user =
+                        who.contains("_") ? index.withAccount(who.substring(who.indexOf('_') + 1)) : List.of();
+                yield user.size() == 1 ? Match.of(user) : index.match(who.substring(who.indexOf('_') + 1));
+            }
+            case BRIGHTSPACE, OTHER -> index.match(who);
+        };
+    }
+
+    private Match matchCanvas(StudentIndex index) {
+        List<Student> byId = index.withAccount(account);
+        Match byName = index.match(who);
+        if (index.roster().comesFromCanvas()) {
+            int column = index.roster().header().indexOf("ID");
+            List<Student> exactly = byId.stream()
+                    .filter(student -> student.cells().get(column).equals(account))
+                    .toList();
+            if (!exactly.isEmpty()) {
+                return Match.of(exactly);
+            } else if (byId.isEmpty()) { // a student who joined later may have the name of another one
+                return byName.students().size() > 1 ? byName : Match.NOBODY;
+            }
+        }
+        if (byId.size() != 1) {
+            return byName;
+        } else if (!byName.mentionsAnybody()) {
+            return Match.of(byId).uncertain();
+        }
+        List<Student> named = byName.hasOwner() ? byName.students() : byName.candidates();
+        return named.containsAll(byId)
+                ? Match.of(byId)
+                : Match.ambiguous(Stream.concat(byId.stream(), named.stream()).toList());
+    }
+}

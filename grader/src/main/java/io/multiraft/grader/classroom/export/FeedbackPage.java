@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.export;
+
+import com.google.common.html.HtmlEscapers;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.LabGrade;
+import io.multiraft.grader.classroom.table.Numbers;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The page that tells one student about all labs. It loads no other files, and contains no seed. */
+public final class FeedbackPage {
+    private static final String HEAD = """
+            <!doctype html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width">
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
+            <style>
+            :root { color-scheme: light dark; }
+            body { font: 15px/1.4 system-ui, sans-serif; margin: 1.5em; }
+            table { border-collapse: collapse; }
+            th, td { padding: .25em .6em; text-align: left; border-bottom: 1px solid #8884; vertical-align: top; }
+            tr.passed td:last-child { background: #2a94; }
+            tr.failed td:last-child, tr.error td:last-child { background: #d534; }
+            pre { white-space: pre-wrap; }
+            iframe { width: 100%; height: 90vh; border: 1px solid #8884; }
+            </style>
+            """;
+
+    private final StringBuilder html = new StringBuilder(HEAD);
+    private final Set<String> hiddenTests;
+    private final Function<SubmissionResult, Optional<String>> diagrams;
+
+    private FeedbackPage(Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+        this.hiddenTests = hiddenTests;
+        this.diagrams = diagrams;
+    }
+
+    /**
+     * The page for {@code row}.
+     *
+     * @param diagrams returns the page that shows the first failure of a result, if there is one
+     */
+    public static String of(
+            GradeTable.Row row, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+        FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
+        String title = "Feedback for " + row.student().map(Student::toString).orElse(row.name());
+        page.add("title", title);
+        page.add("h1", title);
+        page.add("p", "Total: " + Numbers.text(row.total()) + "%");
+        row.grades().forEach(page::addLab);
+        return page.html.append("</html>\n").toString();
+    }
+
+    private void addLab(String lab, LabGrade grade) {
+        add("h2", lab + ": " + Numbers.text(grade.points()) + " of " + grade.max() + " points");
+        SubmissionResult result = grade.result();
+        if (result != null) {
+            add(
+                    "p",
+                    "The tests gave " + result.score() + " points"
+                            + (result.arrival() == null
+                                    ? "."
+                                    : " to " + result.arrival().file() + "."));
+        }
+        html.append("<ul>\n");
+        grade.remarks().forEach(remark -> add("li", remark));
+        html.append("</ul>\n");
+        if (result != null) {
+            StudentReport report = StudentReport.of(result, hiddenTests);
+            report.firstFailure().ifPresent(test -> {
+                add("h3", report.gradable() ? "First failure: " + test.title() : "Why there are no points");
+                add("pre", StudentReport.describe(test));
+                diagrams.apply(result)
+                        .ifPresent(diagram -> html.append(
+                                        "<iframe title=\"Diagram of the failure\" sandbox=\"allow-scripts\" srcdoc=\"")
+                                .append(escaped(diagram))
+                                .append("\"></iframe>\n"));
+            });
+            if (report.gradable()) {
+                addTests(report);
+            }
+        }
+    }
+
+    private void addTests(StudentReport report) {
+        add("h3", "All tests");
+        report.report().notes().forEach(note -> add("p", note));
+        html.append("<table>\n<tr><th>step<th>test<th>result<th>points\n");
+        for (GradeReport.Step step : report.steps()) {
+            for (GradeReport.Test test : step.tests()) {
+                html.append("<tr class=\"").append(test.status().label()).append("\">");
+                Stream.of(
+                                step.step(),
+                                test.title(),
+                                test.status().label().replace('-', ' '),
+                                test.earned() + "/" + test.points())
+                        .forEach(cell -> add("td", cell));
+            }
+        }
+        html.append("</table>\n");
+    }
+
+    private void add(String tag, String text) {
+        html.append('<')
+                .append(tag)
+                .append('>')
+                .append(escaped(text))
+                .append("</")
+                .append(tag)
+                .append(">\n");
+    }
+
+    private static String escaped(String text) {
+        return HtmlEscapers.htmlEscaper().escape(text);
+    }
+
+    /** The test whose failure the page describes, if a diagram can show it. */
+    public static Optional<GradeReport.Test> testWithDiagram(SubmissionResult result, Set<String> hiddenTests) {
+        StudentReport report = StudentReport.of(result, hiddenTests);
+        return report.firstFailure()
+                .filter(test -> report.gradable()
+                        && test.status() == Status.FAILED
+                        && test.failure().property() != null);
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.submission;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How a submission has arrived. This is stored with its result.
+ *
+ * @param file the files that were graded, by their names in the download
+ * @param time when it was handed in, in ISO 8601; without an offset if the platform gives none; null if unknown
+ * @param markedLate whether the platform has marked it as late
+ * @param team the team or the students who have handed it in together; null for a single student
+ * @param remarks what the grade table says about it
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Arrival(String file, String time, boolean markedLate, String team, List<String> remarks) {
+
+    /** The same arrival with one more remark, unless it has this one already. */
+    public Arrival with(String remark) {
+        return new Arrival(
+                file,
+                time,
+                markedLate,
+                team,
+                Stream.concat(remarks.stream(), Stream.of(remark)).distinct().toList());
+    }
+
+    /** The arrival of code that was handed in before as {@code first}. Handing it in again does not make it late. */
+    public Arrival repeating(Arrival first) {
+        boolean wasEarlier = first.time != null
+                ? time == null || first.time.compareTo(time) < 0
+                : time == null && markedLate && !first.markedLate && !first.file.equals(file);
+        return wasEarlier ? new Arrival(first.file, first.time, first.markedLate, team, remarks) : this;
+    }
+
+    /** Whether both times are known, and this one is the earlier. */
+    public boolean isBefore(Arrival other) {
+        return time != null && other.time != null && time.compareTo(other.time) < 0;
+    }
+}

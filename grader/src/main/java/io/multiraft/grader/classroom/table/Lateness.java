@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.table.GradingRules.Extension;
+import java.time.LocalDateTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Finds out how late each submission for one lab is, and reports the rules that have no effect on this. */
+final class Lateness {
+    private static final double SECONDS_PER_DAY = 86_400;
+
+    /**
+     * How late a submission is.
+     *
+     * @param remark what is known besides the number of days; may be empty
+     */
+    record Delay(double days, String remark) {
+        static final Delay NONE = new Delay(0, "");
+    }
+
+    private final String lab;
+    private final GradingRules rules;
+    private final Map<String, Double> daysLate;
+    private final Map<String, Extension> extensions;
+    private final List<String> notes;
+    private final List<String> withoutTime = new ArrayList<>();
+    private final List<String> markedLate = new ArrayList<>();
+    private final List<String> late = new ArrayList<>();
+
+    /** {@code notes} receives the messages for the instructor. */
+    Lateness(String lab, GradingRules rules, ClassMembers members, List<String> notes) {
+        this.lab = lab;
+        this.rules = rules;
+        this.notes = notes;
+        this.daysLate = byRow("days-late", rules.daysLate(), members);
+        this.extensions = byRow("extensions", rules.extensions(), members);
+    }
+
+    private <T> Map<String, T> byRow(String section, Map<String, Map<String, T>> byLab, ClassMembers members) {
+        Map<String, T> byRow = new HashMap<>();
+        byLab.getOrDefault(lab, Map.of()).forEach((who, value) -> {
+            for (String key : members.named(who)) {
+                if (byRow.put(key, value) != null) {
+                    throw new IllegalArgumentException(
+                            "[" + section + "." + lab + "] has two entries for " + key + "; keep one of them");
+                }
+            }
+        });
+        return byRow;
+    }
+
+    /** The delay of the row {@code key}. Call this once for each row. */
+    Delay of(String key, Optional<SubmissionResult> result) {
+        if (result.isEmpty()) {
+            noteIfPresent("days-late", daysLate, key, "there is no result");
+            noteIfPresent("extensions", extensions, key, "there is no result");
+            return Delay.NONE;
+        }
+        Delay delay;
+        if (daysLate.containsKey(key)) {
+            noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
+            delay = new Delay(daysLate.get(key), "");
+            if (delay.days() == 0 && !isOrSeemsLate(result.get().arrival())) {
+                noteIfPresent("days-late", daysLate, key, "it is 0");
+            }
+        } else {
+            delay = computed(key, result.get().arrival());
+        }
+        if (delay.days() > 0) {
+            late.add(key);
+        }
+        return delay;
+    }
+
+    private boolean isOrSeemsLate(Arrival arrival) {
+        ZonedDateTime deadline = rules.deadlines().get(lab);
+        return arrival != null
+                && (arrival.markedLate()
+                        || (deadline != null && arrival.time() != null && days(arrival, deadline) > 0));
+    }
+
+    private Delay computed(String key, Arrival arrival) {
+        ZonedDateTime usual = rules.deadlines().get(lab);
+        Extension extension = extensions.get(key);
+        ZonedDateTime deadline = extension == null ? usual : extended(usual, extension);
+        boolean isMarked = arrival != null && arrival.markedLate();
+        if (deadline == null || arrival == null || arrival.time() == null) {
+            noteIfPresent(
+                    "extensions",
+                    extensions,
+                    key,
+                    deadline == null
+                            ? lab + " has no deadline"
+                            : "the download does not say when the work was handed in");
+            if (isMarked) {
+                markedLate.add(key);
+            } else if (usual != null) {
+                withoutTime.add(key);
+            }
+            return new Delay(0, isMarked ? "late, as marked by the platform" : "");
+        } else if (extension == null) {
+            return new Delay(days(arrival, deadline), "");
+        } else if (usual != null && deadline.isBefore(usual)) {
+            throw new IllegalArgumentException(
+                    "[extensions." + lab + "]: the extension for " + key + " ends before the deadline of the lab");
+        } else if (usual != null && days(arrival, usual) == days(arrival, deadline)) {
+            noteIfPresent("extensions", extensions, key, "the number of late days is the same without it");
+        }
+        return new Delay(
+                days(arrival, deadline),
+                "extension until "
+                        + deadline.toLocalDateTime()
+                                .truncatedTo(ChronoUnit.MINUTES)
+                                .toString()
+                                .replace('T', ' '));
+    }
+
+    private static ZonedDateTime extended(ZonedDateTime usual, Extension extension) {
+        if (extension.until() != null || usual == null) {
+            return extension.until();
+        }
+        return usual.plusDays((long) extension.days()).plusSeconds(Math.round(extension.days() % 1 * SECONDS_PER_DAY));
+    }
+
+    /** Each day that has begun counts. */
+    private double days(Arrival arrival, ZonedDateTime deadline) {
+        ZonedDateTime time = arrival.time().endsWith("Z")
+                ? ZonedDateTime.parse(arrival.time())
+                : LocalDateTime.parse(arrival.time())
+                        .atZone(rules.timeZone()
+                                .orElse(rules.deadlines()
+                                        .getOrDefault(lab, deadline)
+                                        .getZone()));
+        return time.isAfter(deadline) ? ChronoUnit.DAYS.between(deadline, time.minusSeconds(1)) + 1 : 0;
+    }
+
+    private void noteIfPresent(String section, Map<String, ?> entries, String key, String reason) {
+        if (entries.containsKey(key)) {
+            notes.add("[" + section + "." + lab + "]: the entry for " + key + " has no effect, because " + reason);
+        }
+    }
+
+    /** Adds the notes about the lab as a whole, after {@link #of} was called for all rows. Returns whether anybody is late. */
+    boolean finish() {
+        String advice = "; enter their days in [days-late." + lab + "]";
+        if (!late.isEmpty() && !rules.late().isSet()) {
+            notes.add(lab + ": no rule for late submissions is set, so nothing is deducted from " + some(late)
+                    + "; add percent-per-day to the section [late]");
+        }
+        if (!markedLate.isEmpty()) {
+            notes.add(lab + ": the platform has marked " + some(markedLate)
+                    + " as late, but does not say by how much, so nothing is deducted" + advice);
+        }
+        if (!withoutTime.isEmpty()) {
+            notes.add(lab + ": the deadline is not applied to " + some(withoutTime)
+                    + ", because the download has no time of submission; if they are late" + advice.replace(';', ','));
+        } else if (rules.deadlines().containsKey(lab) && late.isEmpty() && markedLate.isEmpty()) {
+            notes.add(lab + ": nobody has missed the deadline");
+        }
+        return !late.isEmpty();
+    }
+
+    /** The first few of {@code names}, and the number of the others. */
+    static String some(List<String> names) {
+        int shown = 10;
+        return names.stream().limit(shown).collect(Collectors.joining(", "))
+                + (names.size() > shown ? " and " + (names.size() - shown) + " more" : "");
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.publish.PublishedReference;
+import io.multiraft.grader.publish.RepositoryUpdate;
+import io.multiraft.grader.publish.StudentRepository;
+import io.multiraft.grader.skeleton.Skeleton;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Brings a repository for students up to date. */
+@Command(
+        name = "update",
+        headerHeading = "Example: ./lab course update ../labs%n%n",
+        description = "Bring the grader, the given code and the handouts in a repository for students up to date. The"
+                + " packages that students write are never touched, and pages that you have changed are kept.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class CourseUpdateCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "DIR", description = "Folder of the repository, which ./lab course new has created.")
+    private Path folder;
+
+    @Option(
+            names = "--labs",
+            paramLabel = "1-N",
+            description = "Also add later labs, for example 1-3. Default: the labs that it has.")
+    private String range;
+
+    @Override
+    public Integer call() {
+        Path home = LabHome.path();
+        Path repository = folder.toAbsolutePath().normalize();
+        List<String> all = CourseNewCommand.labs(Skeleton.labs(home), null);
+        List<String> present = all.stream()
+                .filter(lab -> Files.isDirectory(repository.resolve(Skeleton.moduleOf(home, lab))))
+                .toList();
+        if (present.isEmpty()
+                || Files.exists(repository.resolve("solutions"))
+                || !Files.isDirectory(repository.resolve("grader"))) {
+            throw new IllegalArgumentException(
+                    folder + " is not a repository for students; name a folder that ./lab course new has created");
+        }
+        List<String> labs = CourseNewCommand.labs(
+                all, range == null ? present.get(present.size() - 1).substring("lab".length()) : range);
+        if (!labs.containsAll(present)) {
+            throw new IllegalArgumentException(
+                    "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        RepositoryUpdate.apply(new StudentRepository(home, labs), repository).forEach(out::println);
+        Path unpublished = repository.resolveSibling(repository.getFileName() + "-reference");
+        for (String lab : labs) {
+            Path jar = repository.resolve(ReferenceJar.FOLDER).resolve(ReferenceJar.fileName(lab));
+            updateReference(
+                    lab,
+                    Stream.of(jar, unpublished.resolve(jar.getFileName()))
+                            .filter(file -> Files.exists(file.equals(jar) ? jar : unpublished))
+                            .toList());
+        }
+        out.println("next command: ./lab course check " + folder);
+        return ExitCode.OK;
+    }
+
+    /** The reference is compiled against the given code. One that was not published is not added to the repository. */
+    private void updateReference(String lab, List<Path> jars) {
+        if (!jars.isEmpty()) {
+            byte[] content = PublishedReference.jar(LabHome.path(), lab);
+            for (Path jar : jars) {
+                if (!Files.exists(jar) || !Arrays.equals(content, FileAccess.readBytes(jar))) {
+                    FileAccess.writeAll(
+                            jar.getParent(), Map.of(jar.getFileName().toString(), content));
+                    spec.commandLine().getOut().println("updated " + jar);
+                }
+            }
+        }
+    }
+}

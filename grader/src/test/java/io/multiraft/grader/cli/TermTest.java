@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static io.multiraft.grader.classroom.SampleFiles.LAB1;
+import static io.multiraft.grader.classroom.SampleFiles.below;
+import static io.multiraft.grader.classroom.SampleFiles.bytes;
+import static io.multiraft.grader.classroom.SampleFiles.skeleton;
+import static io.multiraft.grader.classroom.SampleFiles.solved;
+import static io.multiraft.grader.classroom.SampleFiles.text;
+import static io.multiraft.grader.classroom.SampleFiles.zip;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.primitives.Bytes;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.SampleFiles;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.skeleton.Skeleton;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An instructor takes a class from the download of Canvas to the gradebook and the feedback pages. */
+class TermTest {
+    private static final String ROSTER = """
+            \uFEFFStudent,ID,SIS User ID,SIS Login ID,Section
+                Points Possible,,,,
+            "Lin, Daya",1001,s1001,u1001,A
+            "Okafor, Ben",1002,s1002,u1002,A
+            "Ruiz, Carla",1003,s1003,u1003,A
+            "Stone, Eli",1004,s1004,u1004,A
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private String path(String name) {
+        return folder.resolve(name).toString();
+    }
+
+    private LabCommand run(int exitCode, String... arguments) {
+        LabCommand command =
+                LabCommand.run(Stream.of(List.of("class"), List.of(arguments), List.of("--results", path("results")))
+                        .flatMap(List::stream)
+                        .toArray(String[]::new));
+        assertThat(command.exitCode()).as(command.out() + command.err()).isEqualTo(exitCode);
+        return command;
+    }
+
+    private static Map<String, byte[]> startingWith(byte[] start, Map<String, byte[]> files) {
+        files.replaceAll((name, content) -> Bytes.concat(start, content));
+        return files;
+    }
+
+    /** All three have correct code. Lin's has byte order marks, and Okafor's has comments in GBK and is packed twice. */
+    private void writeDownload() {
+        Map<String, byte[]> canvas = new TreeMap<>();
+        canvas.put("lindaya_1001_50001_lab1.zip", zip(below(LAB1, skeleton())));
+        canvas.put("lindaya_1001_50007_lab1-1.zip", zip(below(LAB1, startingWith(bytes("\uFEFF"), solved("lab1")))));
+        byte[] comment = "// 多数派\r\n".getBytes(Charset.forName("GBK"));
+        canvas.put(
+                "okaforben_LATE_1002_50002_lab1.zip",
+                zip(Map.of("lab1.zip", zip(below(LAB1, startingWith(comment, solved("lab1")))))));
+        solved("lab1")
+                .forEach((name, content) ->
+                        canvas.put("ruizcarla_1003_" + (50010 + canvas.size()) + "_" + name, content));
+        FileAccess.writeAll(folder, below("canvas/", canvas));
+        FileAccess.writeAll(
+                folder,
+                Map.of(
+                        "canvas.zip",
+                        zip(canvas),
+                        "roster.csv",
+                        bytes(ROSTER),
+                        "seed",
+                        bytes("a secret for this test")));
+    }
+
+    @Test
+    void fromTheRosterToTheFeedbackPages() {
+        writeDownload();
+        assertThat(run(0, "grade", "lab1", path("canvas.zip"), "--roster", path("roster.csv"), "--dry-run")
+                        .out())
+                .contains(
+                        "matched: 3",
+                        "missing, nothing handed in: 1\n  1004 Stone, Eli",
+                        "handed in more than once: 1");
+        assertThat(folder.resolve("results")).doesNotExist();
+
+        run(
+                0,
+                "grade",
+                "lab1",
+                path("canvas"),
+                "--roster",
+                path("roster.csv"),
+                "--seed-file",
+                path("seed"),
+                "--schedules=2",
+                "--no-isolated");
+        String table = run(0, "table").out();
+        assertThat(table.lines().limit(5).map(line -> line.replaceAll(" +", " ")))
+                .containsExactly(
+                        "student name lab1 total remarks",
+                        "1001 Lin, Daya 100 100 lab1: handed in twice: graded lindaya_1001_50007_lab1-1.zip and not lindaya_1001_50001_lab1.zip",
+                        "1002 Okafor, Ben 100 100 lab1: late, as marked by the platform",
+                        "1003 Ruiz, Carla 100 100",
+                        "1004 Stone, Eli 0 0 lab1: nothing handed in");
+
+        assertThat(run(0, "grade", "lab1", path("canvas.zip")).out())
+                .contains("with a secret seed", "3 of 3 submissions already had a result");
+        assertThat(run(2, "grade", "lab1", path("canvas"), "--seed=1").err())
+                .contains("another seed", "--change-settings");
+        assertThat(run(0, "table").out()).isEqualTo(table);
+
+        Map<String, byte[]> wrong = Skeleton.upTo("1A", SampleFiles.HOME, "lab1").files().entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, file -> bytes(file.getValue().replace("members / 2 + 1", "1"))));
+        FileAccess.writeAll(folder, Map.of("late/Eli Stone.zip", zip(wrong)));
+        assertThat(run(0, "grade", "lab1", path("late")).out())
+                .contains("with a secret seed")
+                .doesNotContain("missing");
+        SubmissionResult stone = new ResultFolder(folder.resolve("results"))
+                .result("lab1", "1004")
+                .orElseThrow();
+        assertThat(stone.score()).isBetween(0L, 20L);
+
+        FileAccess.write(folder.resolve("results/class.toml"), """
+                [late]
+                percent-per-day = 10
+                [days-late.lab1]
+                u1002 = 1.5
+                [[corrections]]
+                student = "Eli Stone"
+                lab = "lab1"
+                points = 30
+                why = "explained <the> bug"
+                """);
+        assertThat(run(0, "table", "--gradebook", path("gradebook.csv"), "--xlsx", path("class.xlsx"))
+                        .err())
+                .isEmpty();
+        assertThat(FileAccess.read(folder.resolve("gradebook.csv")).lines())
+                .containsExactly(
+                        "Student,ID,SIS User ID,SIS Login ID,Section,lab1",
+                        "    Points Possible,,,,,100",
+                        "\"Lin, Daya\",1001,s1001,u1001,A,100",
+                        "\"Okafor, Ben\",1002,s1002,u1002,A,85",
+                        "\"Ruiz, Carla\",1003,s1003,u1003,A,100",
+                        "\"Stone, Eli\",1004,s1004,u1004,A," + (stone.score() + 30));
+
+        run(0, "feedback");
+        assertThat(folder.resolve("results/feedback/1002.html"))
+                .content()
+                .contains("85 of 100 points", "1.5 days late: -15%")
+                .doesNotContain("Stone");
+        String page = FileAccess.read(folder.resolve("results/feedback/1004.html"));
+        assertThat(page)
+                .contains("+30: explained &lt;the&gt; bug", "First failure: ", "<iframe", "id=&quot;timeline&quot;")
+                .doesNotContain(
+                        Long.toString(stone.settings().seed()),
+                        "./lab replay",
+                        folder.toString(),
+                        SampleFiles.HOME.toString());
+        stone.report()
+                .labs()
+                .get(0)
+                .steps()
+                .get(0)
+                .tests()
+                .forEach(test -> assertThat(page).doesNotContain(Long.toString(test.seed())));
+        assertThat(run(0, "similar", "lab1", "--top=1").out())
+                .startsWith("100%  1001 Lin, Daya  and  1002 Okafor, Ben")
+                .contains("Compared pairs: 6.");
+    }
+
+    /** The code does not compile, which is the quickest way to a result. */
+    private void handIn(String name, String lab) {
+        FileAccess.write(
+                folder.resolve(name).resolve("A.java"), "package io.multiraft." + lab + "; // " + name + "\n}");
+    }
+
+    @Test
+    void aLab2WithoutLab1GetsAWarningAndARemark() {
+        handIn("class/only-lab2", "lab2");
+        assertThat(run(0, "grade", "lab2", path("class"), "--no-isolated").out())
+                .containsSubsequence("warnings: 1", "step 2D needs lab 1", "grading 1");
+        assertThat(run(0, "table").out()).contains("step 2D needs lab 1, which is not in the submission");
+    }
+
+    @Test
+    void aTeamSharesOneResultAndAnOlderDownloadDoesNotReplaceANewerOne() {
+        FileAccess.write(folder.resolve("roster.csv"), "id,name,team\n1001,Lin,T1\n1002,Okafor,T1\n");
+        handIn("first/1001", "lab1");
+        handIn("first/stranger", "lab1");
+        handIn("second/1002", "lab1");
+        ResultFolder results = new ResultFolder(folder.resolve("results"));
+        run(0, "grade", "lab1", path("first"), "--no-isolated", "--roster", path("roster.csv"));
+        run(0, "grade", "lab1", path("second"));
+        assertThat(run(0, "grade", "lab1", path("first")).out())
+                .contains("1001 + 1002 keeps the result from another download");
+
+        assertThat(results.results("lab1"))
+                .extracting(result -> result.arrival().file())
+                .containsExactly("1002", "1002");
+        assertThat(results.replaced("lab1", "1002"))
+                .extracting(result -> result.arrival().file())
+                .containsExactly("1001");
+        assertThat(folder.resolve("results/lab1/replaced/1002/1/" + LAB1 + "A.java"))
+                .content()
+                .contains("first/1001");
+        assertThat(run(0, "table").err())
+                .contains("these files in first belong to nobody, and are not graded: stranger");
+
+        assertThat(run(0, "grade", "lab1", path("second"), "--teams=none").out())
+                .contains("1001 no longer has a result");
+        assertThat(run(0, "table").out()).containsPattern("1001 +Lin +0 +0 +lab1: nothing handed in");
+    }
+
+    @Test
+    void theResultsOf15bfc1c8OpenWholeAndAreKeptWhenTheyAreGradedAgain() {
+        Path old = folder.resolve("old");
+        SampleFiles.unpackFixture("15bfc1c8.zip", old);
+        String table = FileAccess.read(old.resolve("table.txt"));
+        assertThat(LabCommand.run("class", "table", "--results", path("old/results")))
+                .isEqualTo(new LabCommand(0, table, ""));
+
+        run(0, "merge", path("old/results"));
+        assertThat(run(0, "table", "--csv", path("table.csv")).out()).isEqualTo(table);
+        assertThat(folder.resolve("table.csv")).hasContent("\uFEFF" + FileAccess.read(old.resolve("table.csv")));
+        run(0, "export", "--format=gradescope", "--to", path("exports"));
+        SampleFiles.filesIn(old.resolve("exports"))
+                .forEach((name, content) ->
+                        assertThat(folder.resolve("exports").resolve(name)).hasContent(text(content)));
+        assertThat(run(2, "export", "--format=classroom50").err()).contains("has several");
+
+        ResultFolder results = new ResultFolder(folder.resolve("results"));
+        SubmissionResult alice = results.result("lab3", "alice").orElseThrow();
+        FileAccess.write(folder.resolve("roster.csv"), "id,login,name\n1,alice,Alice Ames\n2,bob,Bob Berg\n3,,王小明\n");
+        assertThat(run(0, "grade", "lab3", path("old/submissions"), "--roster", path("roster.csv"))
+                        .out())
+                .contains("with a secret seed", "another version of the grader: 1");
+        assertThat(results.replaced("lab3", "1"))
+                .extracting(SubmissionResult::report)
+                .containsExactly(alice.report());
+        assertThat(results.result("lab3", "1").orElseThrow().settings().seed())
+                .isEqualTo(alice.settings().seed());
+        assertThat(run(0, "table").out().lines().skip(1).limit(4).map(line -> line.replaceAll(" +", " ")))
+                .containsExactly(
+                        "1 Alice Ames 24 24 lab3: 3 days late (1 free): -20%",
+                        "2 Bob Berg 5 5 lab3: does not compile, graded again: asked for it, +5: explained the mistake",
+                        "3 王小明 0 0 lab3: empty",
+                        "");
+    }
+
+    @Test
+    void otherSettingsApplyToEverybodyOnceTheyAreAskedFor() {
+        handIn("first/alice", "lab1");
+        Path late = folder.resolve("late/bob/notes.txt");
+        FileAccess.write(late, "");
+        ResultFolder results = new ResultFolder(folder.resolve("results"));
+        run(0, "grade", "lab1", path("first"), "--no-isolated", "--seed=7");
+        assertThat(results.options("lab2").seed()).isEqualTo(7);
+        run(0, "grade", "lab1", path("late"), "--seed=8", "--change-settings");
+        assertThat(results.result("lab1", "alice").orElseThrow().settings().seed())
+                .isEqualTo(8);
+        assertThat(results.replaced("lab1", "alice"))
+                .extracting(result -> result.settings().seed())
+                .containsExactly(7L);
+    }
+}
