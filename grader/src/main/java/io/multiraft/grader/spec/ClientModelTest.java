@@ -39,17 +39,13 @@ import java.util.stream.IntStream;
  * servers. A server may reply late or never. Its leader hint may point to any server. After the last step, each group
  * has a leader, and all servers reply.
  */
-public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientModelTest.Kind>> {
+public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    private static final int MAX_STEPS = 25;
     private static final Address CLIENT = new Address("c1");
     private static final String EXECUTE = "execute";
     private static final int[] GROUP_SIZES = {3, 3, 5, 2, 1};
-
-    /** In milliseconds. */
-    private static final long[] WAITS = {1, 10, 25, 31, 100, 290, 310, 340, 1_000, 2_900};
 
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
     private static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
@@ -57,34 +53,6 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     /** Some runs use different timeouts, to catch clients that hard-code them. */
     private static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
             new KvClientOptions(Duration.ofMillis(100), Duration.ofMillis(60), Duration.ofSeconds(2));
-
-    /** What happens in a step. A kind that is listed several times in {@link #KINDS} is more frequent. */
-    enum Kind {
-        /** The client gets a command. */
-        EXECUTE,
-        /** A server replies to the client's latest request. */
-        REPLY,
-        /** A server replies to an earlier request. */
-        LATE_REPLY,
-        /** Nothing happens for some time. */
-        WAIT,
-        /** Lab 4: a bucket moves to another group, or the config servers crash or restart. */
-        CHANGE_CLUSTER
-    }
-
-    private static final List<Kind> KINDS = List.of(
-            Kind.EXECUTE, Kind.EXECUTE, Kind.REPLY, Kind.REPLY, Kind.REPLY, Kind.LATE_REPLY, Kind.WAIT, Kind.WAIT);
-
-    private static final List<Kind> SHARD_CLIENT_KINDS = List.of(
-            Kind.EXECUTE,
-            Kind.EXECUTE,
-            Kind.REPLY,
-            Kind.REPLY,
-            Kind.REPLY,
-            Kind.LATE_REPLY,
-            Kind.WAIT,
-            Kind.WAIT,
-            Kind.CHANGE_CLUSTER);
 
     private final KvClientOptions options;
     private final Simulation simulation;
@@ -108,24 +76,24 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 2. */
-    public static RandomSteps<ScriptedStep<Kind>> random(KvClientFactory factory, long seed) {
+    public static RandomSteps<?> random(KvClientFactory factory, long seed) {
         int size = GROUP_SIZES[SimRandom.of(seed, 0x434C4E54).nextInt(GROUP_SIZES.length)];
         List<Address> servers =
                 IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList();
-        return random(KINDS, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
+        return random(ClientStepGenerator.KINDS, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
-    public static RandomSteps<ScriptedStep<Kind>> randomForShardClient(ShardClientFactory factory, long seed) {
+    public static RandomSteps<?> randomForShardClient(ShardClientFactory factory, long seed) {
         return random(
-                SHARD_CLIENT_KINDS,
+                ClientStepGenerator.SHARD_CLIENT_KINDS,
                 seed,
                 simulation -> new ScriptedShardedCluster(factory, simulation, SimRandom.of(seed, 0x434C4E54)));
     }
 
-    private static RandomSteps<ScriptedStep<Kind>> random(
-            List<Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        return new RandomSteps<>(ScriptedStep.draw(kinds, MAX_STEPS, SimRandom.of(seed, 0x53544550)), () -> {
+    private static RandomSteps<?> random(
+            List<ClientStepGenerator.Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        return new RandomSteps<>(ClientStepGenerator.drawSteps(kinds, seed), () -> {
             Simulation simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
             boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
             return new ClientModelTest(
@@ -139,7 +107,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     @Override
-    public void execute(List<ScriptedStep<Kind>> steps) {
+    public void execute(List<ClientStep> steps) {
         simulation.addObserver(judge);
         simulation.addObserver(new RequestCollector());
         cluster.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
@@ -198,10 +166,10 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     }
 
     private ClientCommand newCommand(int followUps, long nowMicros) {
-        Operation[] operations = {Operation.APPEND, Operation.GET, Operation.DELETE};
+        List<Operation> operations = List.of(Operation.APPEND, Operation.GET, Operation.DELETE);
         String number = Integer.toString(commands.size() + 1);
         KvCommand command = KvCommand.newBuilder()
-                .setOperation(operations[commands.size() % operations.length])
+                .setOperation(new Pick(commands.size()).from(operations))
                 .setKey(ByteString.copyFromUtf8("k" + number))
                 .build();
         String name = "command " + number + " (" + command.getOperation() + ")";
@@ -213,20 +181,21 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
 
     // ==== Steps ======================================================================================================
 
-    /** Executes a step. Its selector, choice and amount are random numbers whose meaning depends on its kind. */
-    private void execute(ScriptedStep<Kind> step) {
-        switch (step.kind()) {
-            case EXECUTE -> {
-                byte[] followUps = {(byte) (step.choice() % 3 == 0 ? 1 + step.amount() % 2 : 0)};
-                simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(followUps), ignored -> {});
-                advanceAndCheck(MILLI);
-            }
-            case REPLY -> reply(requests.size() - 1, step);
-            case LATE_REPLY -> reply(requests.isEmpty() ? -1 : step.selector() % requests.size(), step);
-            case WAIT -> advanceAndCheck(WAITS[step.amount() % WAITS.length] * MILLI);
-            case CHANGE_CLUSTER ->
-                cluster.change(step.selector(), step.choice()).ifPresent(this::record);
+    private void execute(ClientStep step) {
+        if (step instanceof ClientStep.Execute command) {
+            submit(command.followUps());
+        } else if (step instanceof ClientStep.Reply reply) {
+            reply(reply);
+        } else if (step instanceof ClientStep.Wait wait) {
+            advanceAndCheck(wait.millis() * MILLI);
+        } else {
+            cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
         }
+    }
+
+    private void submit(int followUps) {
+        simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(new byte[] {(byte) followUps}), ignored -> {});
+        advanceAndCheck(MILLI);
     }
 
     private void advanceAndCheck(long micros) {
@@ -236,13 +205,14 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         completed.clear();
     }
 
-    private void reply(int position, ScriptedStep<Kind> step) {
-        if (position >= 0) {
-            Message request = requests.remove(position);
+    private void reply(ClientStep.Reply step) {
+        if (!requests.isEmpty()) {
+            Message request =
+                    step.request().orElse(new Pick(requests.size() - 1)).removeFrom(requests);
             KvReply reply = newReply(request, step);
             long now = simulation.nowMicros();
             reply(request, reply);
-            if (!reply.getLeaderHint().isEmpty() && step.selector() % 3 == 0) {
+            if (!reply.getLeaderHint().isEmpty() && step.redirectsBack()) {
                 redirectBackAndForth(request, now);
             }
         }
@@ -284,26 +254,19 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
                 + (reply.getLeaderHint().isEmpty() ? "" : " with " + reply.getLeaderHint() + " as the leader");
     }
 
-    private KvReply newReply(Message request, ScriptedStep<Kind> step) {
-        List<String> servers = cluster.groupOf(request.to().text()).servers();
-        if (!hasReachedOwner(request) && step.choice() % 12 < 4) {
-            return wrongGroup();
-        }
-        int hintedServer = step.amount() % servers.size();
-        String member = servers.get(hintedServer);
-        List<String> hints =
-                List.of("", "", member, member, member, member, request.to().text());
-        return switch (step.choice() % 12) {
-            case 0, 1, 2, 3 -> ok();
-            case 4 -> KvReply.newBuilder().setError(ErrorCode.NO_SUCH_KEY).build();
-            case 5 ->
-                KvReply.newBuilder()
-                        .setError(ErrorCode.TOO_LARGE)
-                        .setLimitBytes(++valueCounter)
-                        .build();
-            case 6 -> KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
-            case 7 -> KvReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
-            default -> notLeader(hints.get(step.choice() / 12 % hints.size()));
+    private KvReply newReply(Message request, ClientStep.Reply step) {
+        String server = request.to().text();
+        String hint = switch (step.hint()) {
+            case NOBODY -> "";
+            case MEMBER -> step.hintedMember().from(cluster.groupOf(server).servers());
+            case ITSELF -> server;
+        };
+        KvReply.Builder reply = KvReply.newBuilder().setError(step.error());
+        return switch (step.error()) {
+            case OK -> hasReachedOwner(request) ? ok() : wrongGroup();
+            case TOO_LARGE -> reply.setLimitBytes(++valueCounter).build();
+            case NOT_LEADER -> notLeader(hint);
+            default -> reply.build();
         };
     }
 
@@ -324,8 +287,9 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
     /** A successful reply. The value is usually unique, and sometimes empty. */
     private KvReply ok() {
         valueCounter++;
+        String unique = "v" + valueCounter;
         return KvReply.newBuilder()
-                .setValue(ByteString.copyFromUtf8(valueCounter % 4 == 0 ? "" : "v" + valueCounter))
+                .setValue(ByteString.copyFromUtf8(new Pick(valueCounter).from(List.of("", unique, unique, unique))))
                 .build();
     }
 
@@ -347,8 +311,7 @@ public final class ClientModelTest extends ModelBasedTest<ScriptedStep<ClientMod
         record("From now on, the last server of each group is the leader, and all servers reply.");
         requests.clear();
         replyUntilDone();
-        simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(new byte[] {0}), ignored -> {});
-        advanceAndCheck(MILLI);
+        submit(0);
         replyUntilDone();
         ClientCommand last = commands.get(commands.size() - 1);
         if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {

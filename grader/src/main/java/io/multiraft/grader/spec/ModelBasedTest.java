@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * One execution of a model-based test, with a list of steps. The list remains valid if any steps are removed. So when a
- * test fails, the grader can repeat it with fewer steps, each time with a new object.
+ * test fails, the grader can repeat it with fewer steps, each time with a new object. A step uses a {@link Pick} to
+ * choose among what exists when it is executed, and does nothing if nothing is possible.
  *
  * @param <S> the type of a step
  */

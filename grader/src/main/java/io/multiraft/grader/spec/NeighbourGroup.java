@@ -126,9 +126,9 @@ final class NeighbourGroup {
     }
 
     /** The reply of a server that lags, or is not the leader, or could not commit the deletion in time. */
-    static DeleteReply refuseDelete(int choice) {
-        TransferError[] errors = {TransferError.NOT_YET, TransferError.NOT_LEADER, TransferError.TIMEOUT};
-        return DeleteReply.newBuilder().setError(errors[choice % errors.length]).build();
+    static DeleteReply refuseDelete(Pick reason) {
+        List<TransferError> errors = List.of(TransferError.NOT_YET, TransferError.NOT_LEADER, TransferError.TIMEOUT);
+        return DeleteReply.newBuilder().setError(reason.from(errors)).build();
     }
 
     private PullReply pull(PullRequest request, int maxItems) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * The rules of Figure 2 and Figure 13 of the Raft paper as functions. A function takes the state of a server and what
  * has happened, and returns the next state or the reply. There is no time, no network and no disk here:
- * {@link RaftJudge} itself checks, for example, when a server may start an election.
+ * {@link RaftElectionRules} checks, for example, when a server may start an election.
  *
  * <p>The scripted peers of a model-based test follow these functions, and {@link RaftJudge} compares the server under
  * test with them. A comment such as "Candidates 2" refers to the second rule under that heading in the figures.

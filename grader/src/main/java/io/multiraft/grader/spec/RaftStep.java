@@ -1,44 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-/**
- * A step of a model-based test. Its numbers choose among what is possible when the step is executed: "the latest
- * request", "an entry before the end of the server's log". A step for which nothing is possible does nothing. So any
- * steps can be removed from a test.
- *
- * @param peer a number that chooses the peer that acts
- * @param choice a number that chooses what the peer does in detail
- * @param amount a number that chooses how many entries, records or milliseconds
- */
-public record RaftStep(Kind kind, int peer, int choice, int amount) {
+/** A step of a {@link RaftModelTest}. "The server" is the server under test, and its peers are scripted. */
+sealed interface RaftStep {
+    /** A count without a limit. */
+    int ALL = Integer.MAX_VALUE;
 
-    /** What happens in a step. */
-    public enum Kind {
-        /** A peer starts an election and asks the server for its vote. */
-        REQUEST_VOTE,
-        /** A leader among the peers sends the server AppendEntries. */
-        APPEND_ENTRIES,
-        /** A leader among the peers sends the server a chunk of a snapshot. */
-        INSTALL_SNAPSHOT,
-        /** An earlier request arrives again. */
-        REPEAT_REQUEST,
-        /** A peer replies to a request of the server. */
-        REPLY,
-        /** A delayed reply reaches the server. */
-        DELIVER_LATE_REPLY,
-        /** A peer that has started an election in a higher term replies to a request of the server. */
-        REPLY_IN_HIGHER_TERM,
-        /** All peers, or all but one or two, reply to the requests of the server. */
-        ALL_REPLY,
-        /** Nothing happens for some time. */
-        WAIT,
-        /** The service proposes a command to the server. */
-        PROPOSE,
-        /** The server crashes and restarts. */
-        RESTART,
-        /** The service asks the server to compact its log. */
-        COMPACT,
-        /** The service requests a read index from the server. */
-        READ
+    /**
+     * A peer starts an election and asks the server for its vote.
+     *
+     * @param termOffset its term minus that of the server, unless the peer is in a higher term already
+     * @param missingEntries the peer first receives a leader's log, except for this many entries at the end
+     * @param reachesPeers whether the other peers get the request, too
+     */
+    record RequestVote(Pick candidate, int termOffset, int missingEntries, boolean reachesPeers) implements RaftStep {}
+
+    /** A candidate that will not win asks for a vote. Its term and last entry differ from the server's by offsets. */
+    record RequestVoteAndLose(Pick candidate, int termOffset, int lastTermOffset, int lastIndexOffset)
+            implements RaftStep {}
+
+    /** A leader appends entries to its log, perhaps commits them without the server, and sends AppendEntries. */
+    record AppendEntries(Leader leader, int newEntries, boolean commits, PrevEntry prev, Portion portion)
+            implements RaftStep {}
+
+    /** A leader commits new entries, and sends a chunk of a snapshot that ends {@code lag} entries before them. */
+    record InstallSnapshot(Leader leader, int newEntries, int lag, ChunkOffset offset, int maxRecords)
+            implements RaftStep {}
+
+    /** An earlier request arrives again: the latest one if {@code back} is 0, the one before it if 1. */
+    record RepeatRequest(int back) implements RaftStep {}
+
+    /** A peer forgets a partial snapshot after {@code keptRecords}, and replies to a request of the server. */
+    record Reply(Pick peer, QueuePosition request, int keptRecords, boolean isLate) implements RaftStep {}
+
+    /** A peer starts an election in a higher term before it replies. */
+    record ReplyInHigherTerm(Reply reply) implements RaftStep {}
+
+    /**
+     * The peers reply to the requests of the server, except for {@code silentPeers} of them, but at most half of them.
+     *
+     * @param losesOlderRequests whether each peer gets only the latest request
+     */
+    record AllReply(int firstSilentPeer, int silentPeers, boolean losesOlderRequests) implements RaftStep {}
+
+    /** A reply that seemed to be lost arrives after all. */
+    record DeliverLateReply(Pick reply) implements RaftStep {}
+
+    /** Nothing happens for {@code millis}, if the heartbeat interval is 50 ms. Otherwise it changes in proportion. */
+    record Wait(long millis) implements RaftStep {
+        /** Longer than any election timeout. */
+        static final Wait LONGEST = new Wait(430);
+    }
+
+    /** The service proposes a command. */
+    record Propose(CommandSize size) implements RaftStep {}
+
+    /** The service proposes commands for longer than a heartbeat interval. */
+    record ProposeRegularly() implements RaftStep {}
+
+    /** A proposal and a candidate's request arrive in a row if the server is the leader. Otherwise only a proposal. */
+    record ProposeBeforeElection(Pick candidate, Propose otherwise) implements RaftStep {}
+
+    /** The server crashes and restarts. */
+    record Restart(boolean keepsRelaxedWrites) implements RaftStep {}
+
+    /** The service asks the server to compact its log. */
+    record Compact() implements RaftStep {}
+
+    /** The service requests a read index, and perhaps another one in the callback. */
+    record Read(boolean hasFollowUp) implements RaftStep {}
+
+    /**
+     * The peer that acts as the leader.
+     *
+     * @param isNew whether the peers elect a leader, without the server, even if they have one
+     * @param firstCandidate the peer that tries first to win such an election
+     * @param isOldest without an election: whether the leader of the lowest term acts, and not that of the highest
+     */
+    record Leader(boolean isNew, Pick firstCandidate, boolean isOldest) {}
+
+    /** The entry at prev_log_index. The last match is the last entry that the leader and the server have in common. */
+    enum PrevEntry {
+        LAST_MATCH,
+        BEFORE_LAST_MATCH,
+        AFTER_LAST_MATCH,
+        HALFWAY_TO_LAST_MATCH,
+        LAST_OF_LOG,
+        NONE
+    }
+
+    /** How many of the entries after prev_log_index a leader sends. */
+    enum Portion {
+        WHOLE,
+        HALF,
+        ONE_ENTRY,
+        NOTHING
+    }
+
+    /** Where a chunk begins, compared with the offset that the server expects. */
+    enum ChunkOffset {
+        EXPECTED,
+        START,
+        TOO_HIGH,
+        TOO_LOW
+    }
+
+    /** The size of a proposed command. */
+    enum CommandSize {
+        USUAL,
+        LARGEST,
+        TOO_LARGE
     }
 }

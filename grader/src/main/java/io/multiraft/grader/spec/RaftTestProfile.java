@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.spec.RaftStep.Kind;
-import java.util.ArrayList;
+import io.multiraft.grader.spec.RaftStepGenerator.Kind;
 import java.util.List;
 
 /**
@@ -104,20 +102,15 @@ public enum RaftTestProfile {
             Kind.READ,
             Kind.READ);
 
-    private static final int MAX_STEPS = 30;
-    private static final int CHOICES = 1_000;
-    private static final int ELECTION_PERMILLE = 60;
-
-    private static final RaftStep LONGEST_WAIT = new RaftStep(Kind.WAIT, 0, 0, RaftModelTest.LONGEST_WAIT_INDEX);
-
-    /** The peers elect a new leader, which sends the server a snapshot with two new entries in a single chunk. */
-    private static final RaftStep WHOLE_SNAPSHOT = new RaftStep(Kind.INSTALL_SNAPSHOT, 0, 4, 2);
-
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
     private final List<Kind> kinds;
 
     RaftTestProfile(Kind... kinds) {
         this.kinds = List.of(kinds);
+    }
+
+    List<Kind> kinds() {
+        return kinds;
     }
 
     /** Whether logs contain entries. */
@@ -133,69 +126,5 @@ public enum RaftTestProfile {
     /** Whether logs are compacted. */
     boolean hasSnapshots() {
         return this == COMPACTION;
-    }
-
-    List<RaftStep> drawSteps(SimRandom random) {
-        List<RaftStep> steps = new ArrayList<>();
-        int count = 1 + random.nextInt(MAX_STEPS);
-        while (steps.size() < count) {
-            if (random.chancePermille(ELECTION_PERMILLE)) {
-                addElection(steps, random);
-            } else {
-                steps.add(drawStep(kinds.get(random.nextInt(kinds.size())), random));
-            }
-        }
-        return steps;
-    }
-
-    /** Steps that usually make the server a leader with some entries. With single random steps, this would be rare. */
-    private void addElection(List<RaftStep> steps, SimRandom random) {
-        int laggingPeer = random.nextInt(2);
-        steps.add(LONGEST_WAIT);
-        steps.add(drawStep(Kind.ALL_REPLY, random));
-        for (int i = random.nextInt(hasSnapshots() ? 6 : 4); i > 0 && hasEntries(); i--) {
-            steps.add(drawStep(Kind.PROPOSE, random));
-            steps.add(replyFromAllExcept(laggingPeer));
-        }
-        if (hasSnapshots() && random.nextBoolean()) {
-            steps.add(drawStep(Kind.COMPACT, random));
-            steps.add(drawStep(Kind.WAIT, random));
-            for (int i = random.nextInt(5); i > 0; i--) {
-                steps.add(new RaftStep(Kind.REPLY, laggingPeer, random.nextInt(CHOICES), random.nextInt(CHOICES)));
-            }
-            if (random.nextBoolean()) {
-                addInterruptedTransfer(steps, random, laggingPeer);
-            }
-        }
-    }
-
-    /**
-     * The server loses its leadership while it sends a snapshot, and is elected again. The follower still has the
-     * chunks of the first transfer, and the server may still have state from its earlier term.
-     */
-    private static void addInterruptedTransfer(List<RaftStep> steps, SimRandom random, int laggingPeer) {
-        for (int i = random.nextInt(5); i > 0; i--) {
-            steps.add(replyToLatestRequest(laggingPeer));
-        }
-        if (random.nextBoolean()) {
-            steps.add(drawStep(Kind.PROPOSE, random));
-            steps.add(replyFromAllExcept(laggingPeer));
-            steps.add(drawStep(Kind.COMPACT, random));
-        }
-        steps.add(random.nextBoolean() ? drawStep(Kind.REQUEST_VOTE, random) : WHOLE_SNAPSHOT);
-        steps.add(LONGEST_WAIT);
-        steps.add(replyFromAllExcept(laggingPeer));
-    }
-
-    private static RaftStep replyFromAllExcept(int peer) {
-        return new RaftStep(Kind.ALL_REPLY, peer, 1, 0);
-    }
-
-    private static RaftStep replyToLatestRequest(int peer) {
-        return new RaftStep(Kind.REPLY, peer, 4, 1);
-    }
-
-    private static RaftStep drawStep(Kind kind, SimRandom random) {
-        return new RaftStep(kind, random.nextInt(CHOICES), random.nextInt(CHOICES), random.nextInt(CHOICES));
     }
 }

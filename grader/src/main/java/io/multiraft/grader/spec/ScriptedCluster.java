@@ -61,7 +61,7 @@ interface ScriptedCluster {
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.
      */
-    Optional<String> change(int selector, int choice);
+    Optional<String> change(ClientStep.ClusterChange change);
 
     /** Restarts the config servers and gives each bucket an owner, so that the client can complete each command. */
     void recover();
@@ -130,7 +130,7 @@ interface ScriptedCluster {
         }
 
         @Override
-        public Optional<String> change(int selector, int choice) {
+        public Optional<String> change(ClientStep.ClusterChange change) {
             return Optional.empty();
         }
 

@@ -90,7 +90,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         List<Long> gids = List.copyOf(groups.keySet());
         List<Long> owners = new ArrayList<>();
         for (int bucket = 0; bucket < BUCKETS; bucket++) {
-            owners.add(gids.get(bucket % gids.size()));
+            owners.add(new Pick(bucket).from(gids));
         }
         history.add(new Config(latest().version() + 1, owners, groups));
     }
@@ -201,12 +201,12 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     @Override
-    public Optional<String> change(int selector, int choice) {
-        if (choice % 3 == 0) {
+    public Optional<String> change(ClientStep.ClusterChange change) {
+        if (change instanceof ClientStep.ToggleConfigServers) {
             configServersAreDown = !configServersAreDown;
             return Optional.of("The config servers " + (configServersAreDown ? "crash." : "run again."));
         }
-        if (choice % 6 == 1) {
+        if (change instanceof ClientStep.ReplaceServers) {
             groups = groups.equals(GROUPS) ? withReplacementServers() : GROUPS;
             history.add(new Config(latest().version() + 1, latest().buckets(), groups));
             return Optional.of("In version " + latest().version() + " of the configuration, group " + LAST_GID
@@ -214,8 +214,9 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         }
         List<Long> gids = new ArrayList<>(groups.keySet());
         gids.add(Config.UNASSIGNED);
-        int bucket = selector % BUCKETS;
-        long gid = gids.get(choice / 3 % gids.size());
+        ClientStep.MoveBucket move = (ClientStep.MoveBucket) change;
+        int bucket = move.bucket().below(BUCKETS);
+        long gid = move.owner().from(gids);
         List<Long> owners = new ArrayList<>(latest().buckets());
         owners.set(bucket, gid);
         history.add(new Config(latest().version() + 1, owners, groups));

@@ -16,7 +16,7 @@ import io.multiraft.grader.spec.GroupMember.TransferredSnapshot;
 import io.multiraft.grader.spec.ScopedStore.Change;
 import io.multiraft.grader.spec.ServiceRequest.Method;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
-import io.multiraft.grader.spec.ServiceTestProfile.Kind;
+import io.multiraft.grader.spec.ServiceStepGenerator.Kind;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -41,17 +41,16 @@ import java.util.stream.Stream;
  * member. After the last step, everything is committed, and in steps 2B and 2C the clients send their last commands
  * again.
  */
-public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
+public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    private static final int MAX_STEPS = 30;
-    private static final int MAX_COMMAND_BYTES = 2_000;
+    static final int MAX_COMMAND_BYTES = 2_000;
 
     /** A value of {@code compactAfterBytes} that a single command can reach. */
     private static final int SMALL_LOG_BYTES = 20;
 
-    private static final KvLimits LIMITS = new KvLimits(4, 24);
+    static final KvLimits LIMITS = new KvLimits(4, 24);
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
     /** After this time, relaxed writes are on disk. */
@@ -68,14 +67,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     private static final List<ByteString> SCOPED_KEYS =
             Stream.of("0a", "1a", "1b", "2a").map(ByteString::copyFromUtf8).toList();
 
-    /** How long nothing happens, in milliseconds. No session may expire, not even after hours. */
-    private static final long[] WAITS = {5, 500, 1_900, 2_050, 3_100, 10_000_000};
-
     /** Ids that are easily confused. */
     private static final long[] CLIENT_IDS = {1, (1L << 32) + 1, -1, 0};
-
-    /** By how much a client increases its sequence number when it skips some. */
-    private static final long[] LARGE_INCREMENTS = {2, 128, (1L << 31) - 1, (1L << 32) - 1};
 
     /** A client, which numbers its commands. */
     private static final class Client {
@@ -140,10 +133,9 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     }
 
     /** The random steps that belong to {@code seed}. */
-    public static RandomSteps<ScriptedStep<Kind>> random(
-            ServiceTestProfile profile, Implementations implementations, long seed) {
+    public static RandomSteps<?> random(ServiceTestProfile profile, Implementations implementations, long seed) {
         return new RandomSteps<>(
-                ScriptedStep.draw(profile.kinds(), MAX_STEPS, SimRandom.of(seed, 0x53544550)),
+                ServiceStepGenerator.drawSteps(profile, seed),
                 () -> new ServiceModelTest(profile, implementations, seed));
     }
 
@@ -153,7 +145,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     }
 
     @Override
-    public void execute(List<ScriptedStep<Kind>> steps) {
+    public void execute(List<ServiceStep> steps) {
         for (GroupMember member : members) {
             simulation.addNode(member.address(), nodeFactory(member));
         }
@@ -186,35 +178,44 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
 
     // ==== Steps ======================================================================================================
 
-    private void execute(ScriptedStep<Kind> step) {
-        GroupMember member = members.get(step.selector() % members.size());
-        Client client = clients.get(step.selector() / 2 % clients.size());
-        switch (step.kind()) {
-            case COMMAND -> send(receiver(step), newCommand(client, step));
-            case DUPLICATE -> repeat(receiver(step), client, 0);
-            case OLDER_COMMAND -> repeat(receiver(step), client, 1 + step.choice() % 2);
-            case INTERNAL_COMMAND -> send(receiver(step), internalCommand(writeCommand(step)));
-            case CHANGE_SCOPE -> send(receiver(step), internalCommand(scopeCommand(step)));
-            case READ -> {
-                ByteString key = keys.get(step.choice() % keys.size());
-                send(receiver(step), read(client, step.amount() % 10 == 0 ? tooLong(key) : key));
-            }
-            case COMMIT -> commit(1 + step.choice() % 4, step.amount() % 3 == 0 ? step.amount() / 3 % 3 : 100);
-            case APPLY -> apply(member, step.choice() % 3 == 0 ? 1 : 100);
-            case ELECT -> electAnother(step);
-            case DEPOSE -> depose(member);
-            case CONFIRM_READS -> confirmReads();
-            case RESTART -> restart(member, step);
-            case INSTALL_SNAPSHOT -> installSnapshot(member, step.choice() % 3 == 0);
-            case WAIT -> waitFor(WAITS[step.choice() % WAITS.length]);
+    private void execute(ServiceStep step) {
+        if (step instanceof ServiceStep.Command command) {
+            Client client = command.client().from(clients);
+            client.lastSequence += command.increment();
+            send(receiver(command.receiver()), request(client, writeCommand(command.write()), command.followUps()));
+        } else if (step instanceof ServiceStep.Repeat copy) {
+            repeat(receiver(copy.receiver()), copy.client().from(clients), copy.back());
+        } else if (step instanceof ServiceStep.InternalCommand command) {
+            send(receiver(command.receiver()), internalCommand(writeCommand(command.write())));
+        } else if (step instanceof ServiceStep.ChangeScope change) {
+            KvCommand command = ScopedStore.changeCommand(change.change(), change.scope(), change.target());
+            send(receiver(change.receiver()), internalCommand(command));
+        } else if (step instanceof ServiceStep.Read read) {
+            send(receiver(read.receiver()), read(read.client().from(clients), bytesOf(read.key())));
+        } else if (step instanceof ServiceStep.Commit commit) {
+            commit(commit.entriesToCommit(), commit.entriesToApply());
+        } else if (step instanceof ServiceStep.Apply apply) {
+            apply(apply.member().from(members), apply.entries());
+        } else if (step instanceof ServiceStep.Elect election) {
+            electAnother(election.member());
+        } else if (step instanceof ServiceStep.Depose depose) {
+            depose(depose.member().from(members));
+        } else if (step instanceof ServiceStep.ConfirmReads) {
+            confirmReads();
+        } else if (step instanceof ServiceStep.Restart restart) {
+            restart(restart.member().from(members), restart.isFlushed(), restart.survivalPermille());
+        } else if (step instanceof ServiceStep.InstallSnapshot install) {
+            installSnapshot(install.member().from(members), install.reusesEarlierSnapshot());
+        } else {
+            waitFor(((ServiceStep.Wait) step).millis());
         }
     }
 
     /** The latest leader, or sometimes a member that is not the leader or does not know that it has been deposed. */
-    private GroupMember receiver(ScriptedStep<Kind> step) {
+    private GroupMember receiver(ServiceStep.Receiver receiver) {
         return latestLeader()
-                .filter(leader -> step.selector() % 10 < 7)
-                .orElse(members.get(step.selector() % members.size()));
+                .filter(leader -> receiver.prefersLeader())
+                .orElse(receiver.member().from(members));
     }
 
     private Optional<GroupMember> latestLeader() {
@@ -253,28 +254,18 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                 .build();
     }
 
-    private KvCommand writeCommand(ScriptedStep<Kind> step) {
-        ByteString key = keys.get(step.choice() % keys.size());
-        String value = step.amount() % 6 == 5 ? "" : "v" + ++valueCount;
-        int special = step.amount() % 40;
-        if (special < 4) {
-            int[] sizes = {LIMITS.maxValueBytes(), LIMITS.maxValueBytes() + 1, 0, MAX_COMMAND_BYTES + 500};
-            return command(
-                    step.selector() % 2 == 0 ? Operation.PUT : Operation.APPEND, key, ".".repeat(sizes[special]));
+    private KvCommand writeCommand(ServiceStep.Write write) {
+        String value = write.isNumbered() ? "v" + ++valueCount : "";
+        if (write.fillerBytes().isPresent()) {
+            value = ".".repeat(write.fillerBytes().getAsInt());
         }
-        Operation[] operations = {Operation.APPEND, Operation.APPEND, Operation.PUT, Operation.DELETE};
-        Operation operation = operations[step.choice() / 10 % operations.length];
-        return command(operation, special < 6 ? tooLong(key) : key, operation == Operation.DELETE ? "" : value);
+        return command(write.operation(), bytesOf(write.key()), write.operation() == Operation.DELETE ? "" : value);
     }
 
-    private static ByteString tooLong(ByteString key) {
-        return key.concat(ByteString.copyFromUtf8(".".repeat(LIMITS.maxKeyBytes() + 1 - key.size())));
-    }
-
-    private ServiceRequest newCommand(Client client, ScriptedStep<Kind> step) {
-        boolean skips = profile.hasDuplicates() && step.amount() % 7 == 0;
-        client.lastSequence += skips ? LARGE_INCREMENTS[step.choice() % LARGE_INCREMENTS.length] : 1;
-        return request(client, writeCommand(step), step.choice() % 8 == 0 ? 2 : 0);
+    private ByteString bytesOf(ServiceStep.Key key) {
+        ByteString bytes = key.which().from(keys);
+        int padding = key.isTooLong() ? LIMITS.maxKeyBytes() + 1 - bytes.size() : 0;
+        return bytes.concat(ByteString.copyFromUtf8(".".repeat(padding)));
     }
 
     /** What a client sends next, if it does so from within the callback of the previous command. */
@@ -328,12 +319,6 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
                 0);
     }
 
-    private static KvCommand scopeCommand(ScriptedStep<Kind> step) {
-        Change[] changes = Change.values();
-        return ScopedStore.changeCommand(
-                changes[step.choice() % changes.length], step.amount() % 3, step.amount() / 3 % 3);
-    }
-
     private static ServiceRequest read(Client client, ByteString key) {
         client.lastSequence++;
         KvCommand get = command(Operation.GET, key, "");
@@ -371,14 +356,9 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
         act(member, member::becomeLeader);
     }
 
-    private void electAnother(ScriptedStep<Kind> step) {
-        if (members.size() == 1) {
-            return;
-        }
-        if (step.selector() % 5 == 0) {
-            electOtherMember();
-        } else {
-            elect(members.get(step.selector() % members.size()));
+    private void electAnother(Optional<Pick> member) {
+        if (members.size() > 1) {
+            member.ifPresentOrElse(pick -> elect(pick.from(members)), this::electOtherMember);
         }
     }
 
@@ -443,8 +423,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
 
     // ---- restarts and snapshots -------------------------------------------------------------------------------------
 
-    private void restart(GroupMember member, ScriptedStep<Kind> step) {
-        boolean isFlushed = step.choice() % 2 == 0;
+    private void restart(GroupMember member, boolean isFlushed, int survivalPermille) {
         if (isFlushed) {
             simulation.runUntil(simulation.nowMicros() + FLUSH_TIME);
         }
@@ -454,7 +433,7 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
             group.beginTerm(Optional.empty());
         }
         judge.forgetRequestsTo(member);
-        simulation.powerOff(node, step.amount() % 1_001);
+        simulation.powerOff(node, survivalPermille);
         member.crash();
         simulation.powerOn(node);
         simulation.runUntil(simulation.nowMicros() + MILLI);
@@ -555,7 +534,8 @@ public final class ServiceModelTest extends ModelBasedTest<ScriptedStep<Kind>> {
     private void mergeAllScopes(GroupMember leader) {
         int count = ScopedStore.SCOPES.size();
         for (int scope = 0; scope < count; scope++) {
-            send(leader, internalCommand(ScopedStore.changeCommand(Change.COPY_SESSIONS, (scope + 1) % count, scope)));
+            int next = new Pick(scope + 1).below(count);
+            send(leader, internalCommand(ScopedStore.changeCommand(Change.COPY_SESSIONS, next, scope)));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.spec.ServiceStepGenerator.Kind;
 import java.util.List;
 
 /**
@@ -77,38 +78,6 @@ public enum ServiceTestProfile {
             Kind.DEPOSE,
             Kind.INSTALL_SNAPSHOT,
             Kind.WAIT);
-
-    /** What happens in a step. */
-    enum Kind {
-        /** A client sends its next command to a member. */
-        COMMAND,
-        /** A client sends its last command again. */
-        DUPLICATE,
-        /** A copy of an older command arrives. */
-        OLDER_COMMAND,
-        /** The service of a member proposes a command of its own. */
-        INTERNAL_COMMAND,
-        /** The service copies or drops sessions, or closes or opens a scope. */
-        CHANGE_SCOPE,
-        /** A client sends a Get. From step 2D on, it needs no entry in the log. */
-        READ,
-        /** The leader commits entries, and applies some of them. */
-        COMMIT,
-        /** A member receives all committed entries, and applies some of them. */
-        APPLY,
-        /** Another leader is elected. The previous one does not notice it. */
-        ELECT,
-        /** A member learns that there is a newer term. */
-        DEPOSE,
-        /** The leader confirms its leadership for all reads that wait for this. */
-        CONFIRM_READS,
-        /** A member crashes and restarts. */
-        RESTART,
-        /** A member receives a snapshot of another one. */
-        INSTALL_SNAPSHOT,
-        /** Nothing happens for some time. */
-        WAIT
-    }
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
     private final List<Kind> kinds;

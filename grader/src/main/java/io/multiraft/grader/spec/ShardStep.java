@@ -1,41 +1,102 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.kv.rpc.Operation;
+import java.util.Optional;
+
 /**
- * What happens in a step of a {@link ShardModelTest}. "The group" is the group under test; its neighbours are the two
- * scripted groups.
+ * A step of a {@link ShardModelTest}. "The group" is the group under test; its neighbours are the two scripted groups.
+ * A component {@code pauseMillis} is the time until the next step.
  */
-public enum ShardStep {
-    /** There is a new configuration. */
-    CONFIGURE,
-    /** A client sends a new command. */
-    COMMAND,
-    /** A client sends its last command again, possibly to another server or group. */
-    RETRY,
-    /** A neighbour adopts configurations, and clients write to its buckets. */
-    ADVANCE_NEIGHBOUR,
+sealed interface ShardStep {
+    /** A new configuration. If no group has joined, one joins. If all have, a bucket moves instead of a join. */
+    record Configure(Change change, Pick group, Pick bucket, int pauseMillis) implements ShardStep {
+        static final Configure NEXT_JOIN = new Configure(Change.JOIN, Pick.FIRST, Pick.FIRST, 0);
+    }
+
+    /** A client sends a new command to {@code server}, or to the leader if that is empty. */
+    record Command(
+            Pick client,
+            Operation operation,
+            Pick bucket,
+            Pick key,
+            boolean hasValue,
+            Optional<Pick> server,
+            int pauseMillis)
+            implements ShardStep {}
+
+    /**
+     * A client sends its last command again to {@code server}, or to the leader if that is empty.
+     *
+     * @param prefersNeighbour whether the command goes to a neighbour instead, if one serves its bucket
+     */
+    record Retry(Pick client, boolean prefersNeighbour, Optional<Pick> server, int pauseMillis) implements ShardStep {}
+
+    /** A neighbour adopts configurations. Then several clients append to several keys in one of its buckets. */
+    record AdvanceNeighbour(Pick neighbour, int maxVersions, int appends, Pick bucket, Pick clients, Pick keys)
+            implements ShardStep {}
+
     /** A neighbour replies to a request of the group. */
-    REPLY,
-    /** All neighbours, or all but one, reply to all requests of the group. */
-    REPLY_TO_ALL,
+    record Reply(Pick neighbour, QueuePosition request, Answer answer, boolean isLate) implements ShardStep {}
+
+    /** The neighbours reply to all requests of the group, and in each further round to those that follow. */
+    record ReplyToAll(Optional<Pick> silentNeighbour, int rounds, Answer answer) implements ShardStep {}
+
     /** A delayed reply arrives at the group. */
-    DELIVER_LATE_REPLY,
-    /** A neighbour requests chunks of a bucket from a server of the group. */
-    PULL,
+    record DeliverLateReply(Pick reply) implements ShardStep {}
+
+    /** A neighbour requests chunks of a bucket from a server of the group, one after the other. */
+    record Pull(Pick neighbour, Pick server, int chunks) implements ShardStep {}
+
     /** A neighbour asks a server of the group to delete a frozen copy. */
-    DELETE,
+    record Delete(Pick neighbour, Pick server, boolean prefersLaggingServer) implements ShardStep {}
+
     /** An earlier request of a neighbour arrives again, possibly at another server. */
-    REPEAT_REQUEST,
+    record RepeatRequest(Pick request, Pick server) implements ShardStep {}
+
     /** Nothing happens for some time. */
-    WAIT,
-    /** Another server becomes the leader of the group. */
-    CHANGE_LEADER,
-    /** A server that lags becomes the leader. Earlier Delete requests arrive again before it has applied its log. */
-    ELECT_LAGGING_SERVER,
+    record Wait(long millis) implements ShardStep {
+        /** Long enough for a leader to poll for the next configuration. */
+        static final Wait FOR_CONFIG_POLL = new Wait(110);
+
+        /** Long enough for a leader to repeat a request without a reply. */
+        static final Wait FOR_RETRY = new Wait(1_100);
+
+        /** Long enough for a proposal to time out. */
+        static final Wait FOR_TIMEOUT = new Wait(2_100);
+    }
+
+    /** A server becomes the leader of the group; {@code keptEntries} picks how many uncommitted entries it has. */
+    record ChangeLeader(Pick server, Pick keptEntries, boolean previousKnows) implements ShardStep {}
+
+    /**
+     * A server that lags becomes the leader. Earlier Delete requests arrive again before it has applied its log.
+     *
+     * @param mayPull whether it also has time to pull buckets before that
+     */
+    record ElectLaggingServer(boolean mayPull) implements ShardStep {}
+
     /** The group stops committing entries, or resumes if it has stopped. */
-    TOGGLE_COMMIT_DELAY,
+    record ToggleCommitDelay() implements ShardStep {}
+
     /** A follower stops applying entries, or catches up if it already lags. */
-    TOGGLE_LAG,
-    /** Some servers of the group crash and restart. */
-    RESTART
+    record ToggleLag(Pick server, boolean catchesUpWithSnapshot) implements ShardStep {}
+
+    /** A server crashes and restarts, or all do if {@code server} is empty. */
+    record Restart(Optional<Pick> server, int reappliedEntries) implements ShardStep {}
+
+    /** How a configuration differs from the previous one. */
+    enum Change {
+        JOIN,
+        LEAVE,
+        ALL_LEAVE,
+        MOVE
+    }
+
+    /** How a neighbour answers: how many records and sessions a chunk may contain, and whether a Delete fails. */
+    record Answer(int maxItems, boolean refusesDelete) {
+        static Answer chunksOf(int maxItems) {
+            return new Answer(maxItems, false);
+        }
+    }
 }

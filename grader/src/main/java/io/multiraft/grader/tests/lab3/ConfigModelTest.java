@@ -20,7 +20,6 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.RandomSteps;
-import io.multiraft.grader.spec.ScriptedStep;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
@@ -33,54 +32,7 @@ import java.util.Optional;
  * {@code n1} and {@code n2}, execute the same log, but n2 lags. Each new version is compared with {@link CommandRules}.
  * In step 3C, all versions are queried on both servers at the end.
  */
-final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.Kind>> {
-    private static final int MAX_STEPS = 25;
-
-    /** What happens in a step. */
-    enum Kind {
-        /** n1 executes a new command, which may be invalid. */
-        CHANGE,
-        /** n1 executes an earlier command again, as if another client had sent it. */
-        REPEAT,
-        /** n1 is asked for a version, which may not exist. */
-        QUERY,
-        /** n2 executes the next commands of the log. */
-        CATCH_UP,
-        /** A server restarts. */
-        RESTART,
-        /** n2 installs a snapshot of n1. */
-        INSTALL_SNAPSHOT,
-        /** n1 executes a command that was received by a server with another number of buckets. */
-        OTHER_BUCKET_COUNT,
-        /** n1 executes a query that was received by a server with another number of buckets. */
-        QUERY_WITH_OTHER_BUCKET_COUNT
-    }
-
-    /** Step 3B: no server restarts, and nobody asks for an older version. */
-    static final List<Kind> COMMANDS =
-            List.of(Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.REPEAT, Kind.QUERY, Kind.CATCH_UP);
-
-    /** Step 3C: also restarts, snapshots, and queries for all versions. */
-    static final List<Kind> HISTORY = List.of(
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.REPEAT,
-            Kind.QUERY,
-            Kind.CATCH_UP,
-            Kind.RESTART,
-            Kind.INSTALL_SNAPSHOT);
-
-    /** Step 3C: some commands were received by a server with another number of buckets. */
-    static final List<Kind> BUCKET_COUNTS = List.of(
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.OTHER_BUCKET_COUNT,
-            Kind.QUERY_WITH_OTHER_BUCKET_COUNT,
-            Kind.CATCH_UP,
-            Kind.RESTART,
-            Kind.INSTALL_SNAPSHOT);
-
+final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     /** A command of the log, and the reply of the first server that has executed it. */
     private record ExecutedCommand(ConfigCommand command, ConfigReply reply) {}
 
@@ -135,19 +87,17 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
     private Server n1;
     private Server n2;
 
-    private ConfigModelTest(ConfigTrial trial, List<Kind> kinds) {
+    private ConfigModelTest(ConfigTrial trial, ConfigTestProfile profile) {
         this.trial = trial;
-        this.queriesAllVersions = kinds != COMMANDS;
+        this.queriesAllVersions = profile != ConfigTestProfile.COMMANDS;
         SimRandom random = trial.random();
         this.nBuckets = 1 + random.nextInt(12);
         this.generator = new ConfigCommandGenerator(nBuckets, random.nextBoolean() ? 0 : 5_000_000_000L, 6);
     }
 
-    /** Random steps of the given {@code kinds}, generated from the seed of {@code trial}. */
-    static RandomSteps<ScriptedStep<Kind>> random(ConfigTrial trial, List<Kind> kinds) {
-        return new RandomSteps<>(
-                ScriptedStep.draw(kinds, MAX_STEPS, SimRandom.of(trial.seed(), 0x53544550)),
-                () -> new ConfigModelTest(trial, kinds));
+    /** Random steps of {@code profile}, generated from the seed of {@code trial}. */
+    static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile) {
+        return new RandomSteps<>(profile.drawSteps(trial.seed()), () -> new ConfigModelTest(trial, profile));
     }
 
     @Override
@@ -156,7 +106,7 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
     }
 
     @Override
-    public void execute(List<ScriptedStep<Kind>> steps) {
+    public void execute(List<ConfigStep> steps) {
         n1 = new Server("n1");
         n2 = new Server("n2");
         versions.add(Config.initial(nBuckets));
@@ -171,42 +121,37 @@ final class ConfigModelTest extends ModelBasedTest<ScriptedStep<ConfigModelTest.
         }
     }
 
-    private void execute(ScriptedStep<Kind> step) {
-        switch (step.kind()) {
-            case CHANGE -> {
-                SimRandom random = SimRandom.of(step.choice(), step.selector(), step.amount());
-                change(generator.randomChange(random), nBuckets);
+    private void execute(ConfigStep step) {
+        long latest = versions.size() - 1L;
+        if (step instanceof ConfigStep.Change change) {
+            change(generator.randomChange(change.random().get()), nBuckets + (change.hasOtherBucketCount() ? 1 : 0));
+        } else if (step instanceof ConfigStep.Repeat repeat) {
+            if (!log.isEmpty()) {
+                change(repeat.command().from(log).command(), nBuckets);
             }
-            case REPEAT -> {
-                if (!log.isEmpty()) {
-                    change(log.get(step.choice() % log.size()).command(), nBuckets);
-                }
-            }
-            case QUERY -> {
-                long latest = versions.size() - 1L;
-                long older = queriesAllVersions ? step.amount() % versions.size() : latest;
-                long[] candidates = {older, latest, -1, latest + 1, -2, Long.MIN_VALUE, 1L << 32};
-                query(n1, candidates[step.choice() % candidates.length]);
-            }
-            case CATCH_UP -> catchUp(1 + step.amount() % 5);
-            case RESTART -> {
-                Server server = step.selector() % 2 == 0 ? n1 : n2;
-                record(server.name + " restarts.");
-                server.restart(server.state.snapshot());
-                expectLatest(server, "has restarted");
-            }
-            case INSTALL_SNAPSHOT -> {
-                record("n2 installs a snapshot of n1.");
-                n2.install(n1.state.snapshot());
-                n2.executedCount = n1.executedCount;
-                expectLatest(n2, "has installed a snapshot");
-            }
-            case OTHER_BUCKET_COUNT ->
-                change(generator.randomChange(SimRandom.of(step.choice(), step.amount())), nBuckets + 1);
-            case QUERY_WITH_OTHER_BUCKET_COUNT -> {
-                record("n1 executes a Query, received by a server with " + (nBuckets + 1) + " buckets.");
-                n1.execute(withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1));
-            }
+        } else if (step instanceof ConfigStep.QueryExisting query) {
+            query(n1, queriesAllVersions ? query.version().below(versions.size()) : latest);
+        } else if (step instanceof ConfigStep.QueryAfterLatest query) {
+            query(n1, latest + query.distance());
+        } else if (step instanceof ConfigStep.QueryNumber query) {
+            query(n1, query.version());
+        } else if (step instanceof ConfigStep.QueryWithOtherBucketCount) {
+            record("n1 executes a Query, received by a server with " + (nBuckets + 1) + " buckets.");
+            n1.execute(withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1));
+        } else if (step instanceof ConfigStep.CatchUp catchUp) {
+            catchUp(catchUp.commands());
+        } else if (step instanceof ConfigStep.Restart restart) {
+            Server server = restart.server().from(List.of(n1, n2));
+            record(server.name + " restarts.");
+            server.restart(server.state.snapshot());
+            expectLatest(server, "has restarted");
+        } else if (step instanceof ConfigStep.InstallSnapshot) {
+            record("n2 installs a snapshot of n1.");
+            n2.install(n1.state.snapshot());
+            n2.executedCount = n1.executedCount;
+            expectLatest(n2, "has installed a snapshot");
+        } else {
+            throw new IllegalArgumentException("unknown step: " + step);
         }
     }
 

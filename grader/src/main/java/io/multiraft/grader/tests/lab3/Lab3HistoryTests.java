@@ -269,7 +269,7 @@ final class Lab3HistoryTests {
             }
             ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));
         }
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigModelTest.BUCKET_COUNTS));
+        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.BUCKET_COUNTS));
     }
 
     private static void expectStops(String action, Runnable runnable) {

@@ -17,7 +17,7 @@ final class Lab3ModelBasedTests {
             runs = 400,
             hasRandomRuns = true)
     void eachCommandHasTheRightEffectAndReplyInEveryOrder(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigModelTest.COMMANDS));
+        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.COMMANDS));
     }
 
     @Graded(
@@ -27,6 +27,6 @@ final class Lab3ModelBasedTests {
             runs = 400,
             hasRandomRuns = true)
     void allVersionsAreRightAfterEveryOrderOfCommandsRestartsAndSnapshots(ConfigTrial trial) {
-        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigModelTest.HISTORY));
+        trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.HISTORY));
     }
 }

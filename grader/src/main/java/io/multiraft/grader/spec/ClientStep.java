@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.kv.rpc.ErrorCode;
+import java.util.Optional;
+
+/** A step of a {@link ClientModelTest}. */
+sealed interface ClientStep {
+    /** The client gets a command, and {@code followUps} more, each in the callback of the previous one. */
+    record Execute(int followUps) implements ClientStep {}
+
+    /**
+     * A server replies to {@code request}, or to the client's latest request if that is empty.
+     *
+     * @param error OK becomes WRONG_GROUP if the server's group does not own the key
+     * @param hint whom NOT_LEADER names as the leader
+     * @param hintedMember the server of the group that {@link Hint#MEMBER} names
+     * @param redirectsBack whether the hinted server sends the client back to the one that it came from
+     */
+    record Reply(Optional<Pick> request, ErrorCode error, Hint hint, Pick hintedMember, boolean redirectsBack)
+            implements ClientStep {}
+
+    /** Nothing happens for some time. */
+    record Wait(long millis) implements ClientStep {}
+
+    /** A change of a sharded cluster. */
+    sealed interface ClusterChange extends ClientStep {}
+
+    /** The config servers crash, or run again if they are down. */
+    record ToggleConfigServers() implements ClusterChange {}
+
+    /** A group leaves, and joins again with another server. */
+    record ReplaceServers() implements ClusterChange {}
+
+    /** A bucket moves to a group, or to none. */
+    record MoveBucket(Pick bucket, Pick owner) implements ClusterChange {}
+
+    /** Whom a server names as the leader. */
+    enum Hint {
+        NOBODY,
+        MEMBER,
+        ITSELF
+    }
+}

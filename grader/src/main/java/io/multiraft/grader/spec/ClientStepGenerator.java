@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.spec.ClientStep.Execute;
+import io.multiraft.grader.spec.ClientStep.Hint;
+import io.multiraft.grader.spec.ClientStep.MoveBucket;
+import io.multiraft.grader.spec.ClientStep.ReplaceServers;
+import io.multiraft.grader.spec.ClientStep.Reply;
+import io.multiraft.grader.spec.ClientStep.ToggleConfigServers;
+import io.multiraft.grader.spec.ClientStep.Wait;
+import io.multiraft.kv.rpc.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/** Draws the steps of a {@link ClientModelTest}. */
+final class ClientStepGenerator {
+    /** The kinds of {@link ClientStep}. A kind that is listed several times is more frequent. */
+    enum Kind {
+        EXECUTE,
+        REPLY,
+        LATE_REPLY,
+        WAIT,
+        CHANGE_CLUSTER
+    }
+
+    static final List<Kind> KINDS = List.of(
+            Kind.EXECUTE, Kind.EXECUTE, Kind.REPLY, Kind.REPLY, Kind.REPLY, Kind.LATE_REPLY, Kind.WAIT, Kind.WAIT);
+
+    static final List<Kind> SHARD_CLIENT_KINDS = List.of(
+            Kind.EXECUTE,
+            Kind.EXECUTE,
+            Kind.REPLY,
+            Kind.REPLY,
+            Kind.REPLY,
+            Kind.LATE_REPLY,
+            Kind.WAIT,
+            Kind.WAIT,
+            Kind.CHANGE_CLUSTER);
+
+    private static final int MAX_STEPS = 25;
+    private static final List<Long> WAIT_MILLIS = List.of(1L, 10L, 25L, 31L, 100L, 290L, 310L, 340L, 1_000L, 2_900L);
+    private static final List<Hint> HINTS =
+            List.of(Hint.NOBODY, Hint.NOBODY, Hint.MEMBER, Hint.MEMBER, Hint.MEMBER, Hint.MEMBER, Hint.ITSELF);
+
+    private ClientStepGenerator() {}
+
+    static List<ClientStep> drawSteps(List<Kind> kinds, long seed) {
+        return Draw.steps(kinds, MAX_STEPS, seed, ClientStepGenerator::toStep);
+    }
+
+    private static ClientStep toStep(Kind kind, Draw draw) {
+        return switch (kind) {
+            case EXECUTE -> new Execute(draw.choice() % 3 == 0 ? 1 + draw.amount() % 2 : 0);
+            case REPLY -> reply(Optional.empty(), draw);
+            case LATE_REPLY -> reply(Optional.of(new Pick(draw.selector())), draw);
+            case WAIT -> new Wait(new Pick(draw.amount()).from(WAIT_MILLIS));
+            case CHANGE_CLUSTER ->
+                switch (draw.choice() % 6) {
+                    case 0, 3 -> new ToggleConfigServers();
+                    case 1 -> new ReplaceServers();
+                    default -> new MoveBucket(new Pick(draw.selector()), new Pick(draw.choice() / 3));
+                };
+        };
+    }
+
+    private static Reply reply(Optional<Pick> request, Draw draw) {
+        ErrorCode error = switch (draw.choice() % 12) {
+            case 0, 1, 2, 3 -> ErrorCode.OK;
+            case 4 -> ErrorCode.NO_SUCH_KEY;
+            case 5 -> ErrorCode.TOO_LARGE;
+            case 6 -> ErrorCode.TIMEOUT;
+            case 7 -> ErrorCode.SUPERSEDED;
+            default -> ErrorCode.NOT_LEADER;
+        };
+        Hint hint = new Pick(draw.choice() / 12).from(HINTS);
+        return new Reply(request, error, hint, new Pick(draw.amount()), draw.selector() % 3 == 0);
+    }
+}

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import io.multiraft.raft.rpc.SnapshotRecord;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The rules for the chunks of snapshots that the server receives and sends (step 1D). */
+final class RaftSnapshotRules {
+    /** A leader may abandon a snapshot transfer if the follower has not replied to a chunk for this long. */
+    private static final long CHUNK_TIMEOUT = 1_000 * MILLI;
+
+    /**
+     * A chunk that the server has sent.
+     *
+     * @param nextOffset the offset that the follower asked for in its last reply
+     */
+    private record SentChunk(InstallSnapshotRequest request, long sentAt, long nextOffset) {
+        boolean isOfSameSnapshot(InstallSnapshotRequest other) {
+            return request.getTerm() == other.getTerm()
+                    && request.getLastIncludedIndex() == other.getLastIncludedIndex();
+        }
+    }
+
+    private final JudgedServer n1;
+    private final RaftElectionRules electionRules;
+    private final RaftLeaderRules leaderRules;
+    private final RaftCommitRules commitRules;
+
+    /** The latest chunk that the server has sent to each follower. */
+    private final Map<String, SentChunk> lastChunks = new HashMap<>();
+
+    /** The latest chunk of the snapshot of which the server has received only a part. */
+    private Optional<InstallSnapshotRequest> partialSnapshot = Optional.empty();
+
+    /** How many records of this snapshot the server has. */
+    private long partialRecords;
+
+    /** True between a restart and the next chunk, because the server may have forgotten the partial snapshot. */
+    private boolean partialMayBeLost;
+
+    private long installedIndex;
+
+    /** The committed entries that are covered by the snapshot of the next incoming chunk. */
+    private LogModel committedLog = LogModel.EMPTY;
+
+    RaftSnapshotRules(
+            JudgedServer n1,
+            RaftElectionRules electionRules,
+            RaftLeaderRules leaderRules,
+            RaftCommitRules commitRules) {
+        this.n1 = n1;
+        this.electionRules = electionRules;
+        this.leaderRules = leaderRules;
+        this.commitRules = commitRules;
+    }
+
+    void onCrash() {
+        partialMayBeLost = true;
+    }
+
+    /** The last index of the latest snapshot that the server has installed. */
+    long installedIndex() {
+        return installedIndex;
+    }
+
+    /** Offset of the next chunk of the snapshot that the server is receiving. */
+    long nextOffset() {
+        return partialRecords;
+    }
+
+    /** Tells the judge which committed entries are covered by the snapshot of the next incoming chunk. */
+    void learnCommittedLog(LogModel log) {
+        committedLog = log;
+    }
+
+    // ==== Chunks that the server receives ============================================================================
+
+    ReplyCheck receiveChunk(Message message, InstallSnapshotRequest chunk) {
+        if (chunk.getTerm() < n1.state().term()) {
+            long term = n1.state().term();
+            return new ReplyCheck(false, reply -> {
+                InstallSnapshotReply actual = reply.parse(InstallSnapshotReply.parser());
+                checkReplyTerm(message, actual.getTerm(), term);
+                Violation.unless(
+                        !actual.getDone(),
+                        Property.PROTOCOL,
+                        () -> "n1 is in term " + term + " and must reject a chunk of term " + chunk.getTerm()
+                                + ", but replies done");
+            });
+        }
+        electionRules.adoptTerm(chunk.getTerm());
+        n1.become(RaftSpecification.followLeader(n1.state(), chunk.getTerm(), chunk.getLeader()));
+        electionRules.resetElectionTimer();
+        long index = chunk.getLastIncludedIndex();
+        if (index <= commitRules.knownCommitIndex()) {
+            return new ReplyCheck(
+                    false,
+                    reply -> Violation.unless(
+                            reply.parse(InstallSnapshotReply.parser()).getDone(),
+                            Property.PROTOCOL,
+                            () -> "n1 has already committed all entries up to index " + index
+                                    + ", so its reply to the chunk must be done"));
+        }
+        return new ReplyCheck(true, reply -> checkChunkReply(chunk, reply.parse(InstallSnapshotReply.parser())));
+    }
+
+    private static String alternatives(Set<Long> values) {
+        return values.stream().sorted().map(String::valueOf).collect(Collectors.joining(" or "));
+    }
+
+    private void checkChunkReply(InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
+        Set<Long> received = receivedBefore(chunk);
+        Set<Long> permitted = new HashSet<>();
+        boolean mayBeDone = false;
+        for (long before : received) {
+            if (chunk.getOffset() == before || chunk.getOffset() == 0) {
+                mayBeDone |= chunk.getDone();
+                permitted.add(chunk.getOffset() + chunk.getRecordsCount());
+            }
+            if (chunk.getOffset() != before) {
+                permitted.add(before);
+                permitted.add(0L);
+            }
+        }
+        boolean mustBeDone = chunk.getDone() && received.equals(Set.of(chunk.getOffset()));
+        boolean isDonePermitted = mayBeDone;
+        Violation.unless(
+                reply.getDone() ? isDonePermitted : !mustBeDone && permitted.contains(reply.getNextOffset()),
+                Property.PROTOCOL,
+                () -> "n1 had received " + (received.size() > 1 ? "0 or " : "")
+                        + Quantity.of(Collections.max(received), "record") + " of this snapshot, so its reply must be "
+                        + (isDonePermitted ? "done" : "")
+                        + (isDonePermitted && !mustBeDone ? " or " : "")
+                        + (mustBeDone ? "" : "next_offset " + alternatives(permitted)) + ", but is "
+                        + (reply.getDone() ? "done" : "next_offset " + reply.getNextOffset()));
+        if (reply.getDone()) {
+            installedIndex = chunk.getLastIncludedIndex();
+            n1.become(RaftSpecification.installSnapshot(n1.state(), chunk, committedLog.prefix(installedIndex)));
+            commitRules.onSnapshotInstalled();
+            partialSnapshot = Optional.empty();
+            partialRecords = 0;
+        } else {
+            partialSnapshot = Optional.of(chunk);
+            partialRecords = reply.getNextOffset();
+        }
+    }
+
+    /**
+     * How many records of the chunk's snapshot the server may have; several numbers if the specification permits more
+     * than one.
+     */
+    private Set<Long> receivedBefore(InstallSnapshotRequest chunk) {
+        Optional<InstallSnapshotRequest> same =
+                partialSnapshot.filter(partial -> partial.getLastIncludedIndex() == chunk.getLastIncludedIndex());
+        boolean certain =
+                !partialMayBeLost && same.map(InstallSnapshotRequest::getTerm).equals(Optional.of(chunk.getTerm()));
+        partialMayBeLost = false;
+        if (same.isEmpty()) {
+            return Set.of(0L);
+        }
+        return certain || partialRecords == 0 ? Set.of(partialRecords) : Set.of(partialRecords, 0L);
+    }
+
+    // ==== Chunks that the server sends ===============================================================================
+
+    void receiveReply(String sender, InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
+        electionRules.adoptTerm(reply.getTerm());
+        if (leaderRules.acceptReply(sender, chunk.getTerm())) {
+            lastChunks.computeIfPresent(
+                    sender,
+                    (follower, last) -> last.isOfSameSnapshot(chunk)
+                            ? new SentChunk(last.request(), last.sentAt(), reply.getNextOffset())
+                            : last);
+            if (reply.getDone()) {
+                leaderRules.recordMatch(sender, chunk.getLastIncludedIndex());
+            }
+        }
+    }
+
+    void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
+        if (!leaderRules.isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot")) {
+            return;
+        }
+        long index = chunk.getLastIncludedIndex();
+        Violation.unless(
+                index > 0
+                        && index <= n1.server().appliedCommands().size()
+                        && n1.state().log().matches(index, chunk.getLastIncludedTerm())
+                        && chunk.getLeader().equals("n1"),
+                Property.PROTOCOL,
+                () -> chunk.getLeader().equals("n1")
+                        ? "n1 sends a snapshot that ends with " + index + "@" + chunk.getLastIncludedTerm()
+                                + ", but it has not applied such an entry"
+                        : "n1 sends an InstallSnapshot with the leader \"" + chunk.getLeader()
+                                + "\" instead of its own address");
+        leaderRules.checkPayload(
+                "InstallSnapshot",
+                chunk.getRecordsList().stream()
+                        .map(record ->
+                                record.getKey().size() + record.getValue().size())
+                        .toList());
+        checkOffset(follower, chunk);
+        List<SnapshotRecord> records =
+                CommandList.ofLog(n1.state().log().prefix(index)).records();
+        long end = chunk.getOffset() + chunk.getRecordsCount();
+        Violation.unless(
+                end <= records.size()
+                        && records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList())
+                        && chunk.getDone() == (end == records.size()),
+                Property.PROTOCOL,
+                () -> "n1 sends a chunk that differs from its state after entry " + index + ": offset "
+                        + chunk.getOffset() + ", " + Quantity.of(chunk.getRecordsCount(), "record")
+                        + (chunk.getDone() ? ", done" : ", not done") + ". "
+                        + (end <= records.size() && chunk.getDone() == (end == records.size())
+                                ? "The state has other keys or values at these positions"
+                                : "The state consists of " + Quantity.of(records.size(), "record")
+                                        + ", and a chunk must be done exactly if it ends with the last one"));
+    }
+
+    /** 1D 9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
+    private void checkOffset(String follower, InstallSnapshotRequest chunk) {
+        long now = n1.nowMicros();
+        Optional<SentChunk> last = Optional.ofNullable(lastChunks.get(follower))
+                .filter(sent -> sent.isOfSameSnapshot(chunk) && now - sent.sentAt() <= CHUNK_TIMEOUT);
+        last.ifPresent(sent -> Violation.unless(
+                chunk.getOffset() >= Math.min(sent.request().getOffset(), sent.nextOffset()),
+                Property.PROTOCOL,
+                () -> "n1 sends " + follower + " a chunk with offset " + chunk.getOffset() + ", but " + follower
+                        + " has already asked for the chunk with offset " + sent.nextOffset()
+                        + ". If a chunk was lost, only this chunk must be sent again"));
+        lastChunks.put(
+                follower,
+                new SentChunk(chunk, now, last.map(SentChunk::nextOffset).orElse(0L)));
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.ShardModelTest.MILLI;
+
+import io.multiraft.config.Config;
+import io.multiraft.grader.spec.ShardStep.Change;
+import io.multiraft.grader.spec.ShardStep.Configure;
+import io.multiraft.node.Address;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/** Plays the administrator of a {@link ShardModelTest}, who creates configurations. */
+final class ScriptedAdministrator {
+    private final ShardModelTest test;
+    private final ShardTestProfile profile;
+    private final List<Config> history;
+    private final LongFunction<List<Address>> addresses;
+
+    ScriptedAdministrator(
+            ShardModelTest test,
+            ShardTestProfile profile,
+            List<Config> history,
+            LongFunction<List<Address>> addresses) {
+        this.test = test;
+        this.profile = profile;
+        this.history = history;
+        this.addresses = addresses;
+    }
+
+    void configure(Configure step) {
+        if (!profile.hasMigration() && history.size() > 1) {
+            return;
+        }
+        Config last = latest();
+        List<Long> joinedGids = List.copyOf(last.groups().keySet());
+        List<Long> others =
+                Stream.of(1L, 2L, 3L).filter(gid -> !joinedGids.contains(gid)).toList();
+        if (joinedGids.isEmpty() || (step.change() == Change.JOIN && !others.isEmpty())) {
+            long gid = step.group().from(others);
+            List<Long> joining = profile.hasMigration() ? List.of(gid) : others;
+            Map<Long, List<Address>> joined = new HashMap<>(last.groups());
+            joining.forEach(each -> joined.put(each, addresses.apply(each)));
+            addBalanced(
+                    joining.size() == 1 ? "group " + joining.get(0) + " joins" : "groups " + joining + " join",
+                    joined,
+                    last.buckets());
+        } else if (step.change() == Change.ALL_LEAVE) {
+            addBalanced("all groups leave", Map.of(), last.buckets());
+        } else if (step.change() == Change.LEAVE) {
+            long gid = step.group().from(joinedGids);
+            Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
+            remaining.remove(gid);
+            addBalanced("group " + gid + " leaves", remaining, last.buckets());
+        } else {
+            int bucket = step.bucket().below(last.buckets().size());
+            long gid = step.group().from(joinedGids);
+            List<Long> owners = new ArrayList<>(last.buckets());
+            if (owners.get(bucket) != gid) {
+                owners.set(bucket, gid);
+                add(owners, last.groups(), "bucket " + bucket + " moves to group " + gid);
+            }
+        }
+        test.run(step.pauseMillis() * MILLI);
+    }
+
+    private Config latest() {
+        return history.get(history.size() - 1);
+    }
+
+    private void join(long gid) {
+        if (!latest().groups().containsKey(gid)) {
+            Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
+            groups.put(gid, addresses.apply(gid));
+            addBalanced("group " + gid + " joins", groups, latest().buckets());
+        }
+    }
+
+    /** All groups leave except {@code gid}, which joins first if necessary. */
+    void keepOnly(long gid) {
+        join(gid);
+        addBalanced("only group " + gid + " remains", Map.of(gid, addresses.apply(gid)), latest().buckets());
+    }
+
+    private void addBalanced(String change, Map<Long, List<Address>> groups, List<Long> owners) {
+        add(balance(owners, groups), groups, change);
+    }
+
+    private void add(List<Long> owners, Map<Long, List<Address>> groups, String change) {
+        Config next = new Config(history.size(), owners, new TreeMap<>(groups));
+        history.add(next);
+        test.record("Version " + next.version() + " of the configuration: " + change
+                + ". The owners of the buckets are " + owners + ".");
+    }
+
+    /** Distributes the buckets evenly, and moves only as many as necessary. */
+    private static List<Long> balance(List<Long> owners, Map<Long, List<Address>> groups) {
+        List<Long> balanced = new ArrayList<>(owners);
+        balanced.replaceAll(gid -> groups.containsKey(gid) ? gid : Config.UNASSIGNED);
+        if (groups.isEmpty()) {
+            return balanced;
+        }
+        Comparator<Long> bySize =
+                Comparator.<Long>comparingLong(gid -> count(balanced, gid)).thenComparing(Comparator.naturalOrder());
+        while (true) {
+            long smallest = groups.keySet().stream().min(bySize).orElseThrow();
+            long largest = groups.keySet().stream().max(bySize).orElseThrow();
+            int unassigned = balanced.indexOf(Config.UNASSIGNED);
+            if (unassigned >= 0) {
+                balanced.set(unassigned, smallest);
+            } else if (count(balanced, largest) - count(balanced, smallest) > 1) {
+                balanced.set(balanced.indexOf(largest), smallest);
+            } else {
+                return balanced;
+            }
+        }
+    }
+
+    private static long count(List<Long> owners, long gid) {
+        return owners.stream().filter(owner -> owner == gid).count();
+    }
+}

@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.ShardModelTest.MILLI;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.multiraft.config.Config;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.spec.ShardStep.Answer;
+import io.multiraft.grader.spec.ShardStep.Delete;
+import io.multiraft.grader.spec.ShardStep.Pull;
+import io.multiraft.grader.spec.ShardStep.RepeatRequest;
+import io.multiraft.grader.spec.ShardStep.Reply;
+import io.multiraft.grader.spec.ShardStep.ReplyToAll;
+import io.multiraft.node.Address;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Plays the two other groups of a {@link ShardModelTest}, which send requests to the group under test and reply. */
+final class ScriptedNeighbours implements Observer {
+    /** A leader may miss OK replies, so it may repeat a Delete request if at most this many were sent. */
+    private static final int MAX_CONFIRMATIONS = 2;
+
+    /** A reply of a neighbour that has not arrived yet. */
+    private record LateReply(ScriptedPeer peer, Message request, MessageLite reply, String text) {}
+
+    /** A request of a neighbour that can arrive again. */
+    private record SentRequest(NeighbourGroup sender, MessageLite request) {}
+
+    private final ShardModelTest test;
+    private final GroupUnderTest group;
+    private final ShardJudge judge;
+    private final List<Config> history;
+    private final List<NeighbourGroup> neighbours;
+    private final List<SentRequest> sentRequests = new ArrayList<>();
+    private final List<LateReply> lateReplies = new ArrayList<>();
+
+    /** How often the group received OK to a Delete request after the last step, by the content of the request. */
+    private final Map<ByteString, Integer> confirmations = new HashMap<>();
+
+    private boolean omitsRepetitions;
+    private boolean countsConfirmations;
+
+    ScriptedNeighbours(
+            ShardModelTest test,
+            GroupUnderTest group,
+            ShardJudge judge,
+            List<Config> history,
+            List<NeighbourGroup> neighbours) {
+        this.test = test;
+        this.group = group;
+        this.judge = judge;
+        this.history = history;
+        this.neighbours = neighbours;
+    }
+
+    void addTo(Simulation simulation) {
+        for (long gid : List.of(2L, 3L)) {
+            List<ScriptedPeer> servers = IntStream.rangeClosed(1, 2)
+                    .mapToObj(number -> simulation.addScriptedPeer(new Address("g" + gid + "-" + number)))
+                    .toList();
+            NeighbourGroup neighbour = new NeighbourGroup(gid, servers);
+            servers.forEach(server -> server.onReply(reply -> receive(neighbour, reply)));
+            neighbours.add(neighbour);
+        }
+    }
+
+    List<NeighbourGroup> groups() {
+        return neighbours;
+    }
+
+    /** From now on, the transcript leaves out repeated requests with the reply NOT_YET. */
+    void omitRepetitions() {
+        omitsRepetitions = true;
+    }
+
+    /** From now on, the group must stop repeating a Delete request to which it has received OK. */
+    void countConfirmations() {
+        countsConfirmations = true;
+    }
+
+    /** Hands each request of the group to the neighbour that will reply to it. */
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply() || group.server(message.from()).isEmpty()) {
+            return;
+        }
+        if (!message.to().equals(ScriptedConfigServer.ADDRESS)) {
+            checkRepeatedDelete(message);
+            neighbours.stream()
+                    .filter(neighbour -> neighbour.servers().stream()
+                            .anyMatch(server -> server.address().equals(message.to())))
+                    .findFirst()
+                    .orElseThrow(() -> new Violation(
+                            Property.PROTOCOL,
+                            message.from() + " sends a request to " + message.to()
+                                    + ", which is not a server of another group"))
+                    .requests()
+                    .add(message);
+        }
+    }
+
+    /** A leader that has received OK must record this, and not repeat the request. */
+    private void checkRepeatedDelete(Message message) {
+        int confirmed = confirmations.getOrDefault(message.payload(), 0);
+        Violation.unless(
+                confirmed <= MAX_CONFIRMATIONS,
+                Property.RPC_BUDGET,
+                () -> message.from() + " repeats the " + describe(message) + ", to which its group has received OK"
+                        + " at least " + confirmed + " times");
+    }
+
+    /** A neighbour adopts configurations, and receives buckets from the other neighbour. */
+    void advance(NeighbourGroup neighbour, int maxVersions) {
+        long before = neighbour.state().version();
+        for (int i = 0; i < maxVersions && neighbour.adoptNext(history); i++) {
+            neighbours.forEach(neighbour::pullFrom);
+        }
+        neighbours.forEach(neighbour::pullFrom);
+        if (neighbour.state().version() > before) {
+            test.record("Group " + neighbour.gid() + " adopts all versions up to "
+                    + neighbour.state().version() + ".");
+        }
+    }
+
+    // ==== Requests to the group ======================================================================================
+
+    void pullChunks(Pull step) {
+        for (int i = 0; i < step.chunks(); i++) {
+            pull(step.neighbour().from(neighbours), step.server().from(group.servers()));
+        }
+    }
+
+    void pull(NeighbourGroup neighbour, Server server) {
+        neighbour.state().awaitedHandovers().values().stream()
+                .filter(handover -> isFromGroupUnderTest(handover))
+                .findFirst()
+                .ifPresent(handover -> {
+                    PullRequest request = PullRequest.newBuilder()
+                            .setGid(neighbour.gid())
+                            .setBucket(handover.bucket())
+                            .setVersion(handover.version())
+                            .setCursor(neighbour.partialBucket(handover).cursor())
+                            .build();
+                    send(neighbour, server, request);
+                    sentRequests.add(new SentRequest(neighbour, request));
+                    test.run(MILLI);
+                });
+    }
+
+    private boolean isFromGroupUnderTest(Handover handover) {
+        return ShardSpecification.lastOwner(history, handover.version(), handover.bucket())
+                .filter(owner -> owner.gid() == GroupUnderTest.GID)
+                .isPresent();
+    }
+
+    void delete(NeighbourGroup neighbour, Server server) {
+        neighbour.state().pendingDeletions().stream().findFirst().ifPresent(handover -> {
+            DeleteRequest request = DeleteRequest.newBuilder()
+                    .setGid(neighbour.gid())
+                    .setBucket(handover.bucket())
+                    .setVersion(handover.version())
+                    .build();
+            send(neighbour, server, request);
+            sentRequests.add(new SentRequest(neighbour, request));
+            test.run(2 * MILLI);
+        });
+    }
+
+    /** The receiver is often a lagging server, which must not confirm a deletion of which it knows nothing. */
+    void delete(Delete step) {
+        Server receiver = group.servers().stream()
+                .filter(server -> server.isLagging() && step.prefersLaggingServer())
+                .findFirst()
+                .orElseGet(() -> step.server().from(group.servers()));
+        delete(step.neighbour().from(neighbours), receiver);
+    }
+
+    void repeatRequest(RepeatRequest step) {
+        if (!sentRequests.isEmpty()) {
+            repeat(step.request().from(sentRequests), step.server().from(group.servers()));
+        }
+    }
+
+    void repeatDeleteRequests(Server server) {
+        sentRequests.stream()
+                .filter(sent -> sent.request() instanceof DeleteRequest)
+                .distinct()
+                .forEach(sent -> repeat(sent, server));
+    }
+
+    private void repeat(SentRequest sent, Server server) {
+        test.record("An earlier request arrives again:");
+        send(sent.sender(), server, sent.request());
+        test.run(2 * MILLI);
+    }
+
+    private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
+        ScriptedPeer sender = neighbour.servers().get(0);
+        if (request instanceof PullRequest pull) {
+            test.record("Group " + neighbour.gid() + " requests a chunk of bucket " + pull.getBucket() + " (version "
+                    + pull.getVersion() + ") from " + server.address() + ".");
+            sender.send(server.address(), ShardKvServiceGrpc.getPullMethod(), pull);
+        } else if (request instanceof DeleteRequest delete) {
+            test.record("Group " + neighbour.gid() + " asks " + server.address() + " to delete bucket "
+                    + delete.getBucket() + " (version " + delete.getVersion() + ").");
+            sender.send(server.address(), ShardKvServiceGrpc.getDeleteMethod(), delete);
+        }
+    }
+
+    /** A neighbour receives a reply of the group. */
+    private void receive(NeighbourGroup neighbour, Message message) {
+        if (message.methodName().equals("Delete")) {
+            TransferError error = message.parse(DeleteReply.parser()).getError();
+            test.record(message.from() + " replies " + error + ".");
+            if (error == TransferError.OK) {
+                DeleteRequest request = message.request().parse(DeleteRequest.parser());
+                neighbour.completeDeletion(new Handover(request.getBucket(), request.getVersion()));
+            }
+            return;
+        }
+        PullReply reply = message.parse(PullReply.parser());
+        test.record(message.from() + " replies "
+                + (reply.getError() == TransferError.OK
+                        ? reply.getChunk().getDone() ? "with the last chunk" : "with a chunk"
+                        : reply.getError())
+                + ".");
+        if (omitsRepetitions && reply.getError() == TransferError.NOT_YET && test.removeRepetition(2)) {
+            test.record("(From here on, repeated requests with the reply NOT_YET are left out.)");
+            test.removeRepetition(1);
+        }
+        if (reply.getError() == TransferError.OK) {
+            neighbour
+                    .receive(reply.getChunk())
+                    .ifPresent(bucket -> judge.checkReceived(
+                            new Handover(
+                                    reply.getChunk().getBucket(),
+                                    reply.getChunk().getVersion()),
+                            bucket));
+        }
+    }
+
+    // ==== Replies to the group =======================================================================================
+
+    void reply(Reply step) {
+        NeighbourGroup neighbour = step.neighbour().from(neighbours);
+        if (!neighbour.requests().isEmpty()) {
+            reply(neighbour, step.request().removeFrom(neighbour.requests()), step.answer(), step.isLate());
+            test.run(2 * MILLI);
+        }
+    }
+
+    void replyToAll(ReplyToAll step) {
+        List<NeighbourGroup> replying = new ArrayList<>(neighbours);
+        step.silentNeighbour().ifPresent(silent -> silent.removeFrom(replying));
+        for (NeighbourGroup neighbour : replying) {
+            for (int round = 0; round < step.rounds() && !neighbour.requests().isEmpty(); round++) {
+                replyToRequests(neighbour, step.answer());
+                test.run(2 * MILLI);
+            }
+        }
+    }
+
+    void replyToRequests(NeighbourGroup neighbour, Answer answer) {
+        List<Message> requests = List.copyOf(neighbour.requests());
+        neighbour.requests().clear();
+        requests.forEach(request -> reply(neighbour, request, answer, false));
+    }
+
+    /** A lagging leader may pull a bucket that its group has already received. The whole bucket fits into one chunk. */
+    void replyToOutdatedPulls(NeighbourGroup neighbour, Server leader) {
+        List<Message> pulls = neighbour.requests().stream()
+                .filter(request -> request.from().equals(leader.address())
+                        && request.methodName().equals("Pull"))
+                .toList();
+        neighbour.requests().removeAll(pulls);
+        pulls.forEach(request -> reply(neighbour, request, Answer.chunksOf(Integer.MAX_VALUE), false));
+        test.run(2 * MILLI);
+    }
+
+    private void reply(NeighbourGroup neighbour, Message request, Answer answer, boolean isLate) {
+        if (request.methodName().equals("Pull")) {
+            PullRequest pull = request.parse(PullRequest.parser());
+            Handover handover = new Handover(pull.getBucket(), pull.getVersion());
+            Optional.ofNullable(neighbour.state().copies().get(handover))
+                    .ifPresent(data -> judge.learnBucket(handover, data));
+        }
+        boolean isRefused = answer.refusesDelete() && request.methodName().equals("Delete");
+        MessageLite reply = isRefused
+                ? NeighbourGroup.refuseDelete(new Pick(test.transcript().size()))
+                : neighbour.handle(request, answer.maxItems());
+        String text = request.to() + " replies to the " + describe(request) + " of " + request.from() + ": "
+                + describe(reply) + ".";
+        test.record(text + (isLate && !isRefused ? " The reply does not arrive now." : ""));
+        ScriptedPeer server = neighbour.server(request.to());
+        if (countsConfirmations && reply instanceof DeleteReply delete && delete.getError() == TransferError.OK) {
+            confirmations.merge(request.payload(), 1, Integer::sum);
+        }
+        if (isLate && !isRefused) {
+            lateReplies.add(new LateReply(server, request, reply, text));
+        } else {
+            server.reply(new ScriptedPeer.Incoming<>(request, null), reply);
+        }
+    }
+
+    static String describe(Message request) {
+        if (request.methodName().equals("Pull")) {
+            PullRequest pull = request.parse(PullRequest.parser());
+            return "Pull for bucket " + pull.getBucket() + " (version " + pull.getVersion() + ")";
+        } else if (request.methodName().equals("Delete")) {
+            DeleteRequest delete = request.parse(DeleteRequest.parser());
+            return "Delete for bucket " + delete.getBucket() + " (version " + delete.getVersion() + ")";
+        }
+        return request.methodName();
+    }
+
+    private static String describe(MessageLite reply) {
+        if (reply instanceof PullReply pull) {
+            return pull.getError() != TransferError.OK
+                    ? pull.getError().name()
+                    : pull.getChunk().getDone() ? "the last chunk" : "a chunk";
+        }
+        return reply instanceof DeleteReply delete ? delete.getError().name() : "REFUSED";
+    }
+
+    void deliverLateReply(Pick which) {
+        if (!lateReplies.isEmpty()) {
+            LateReply late = which.removeFrom(lateReplies);
+            test.record("A late reply arrives: " + late.text());
+            late.peer().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
+            test.run(2 * MILLI);
+        }
+    }
+}

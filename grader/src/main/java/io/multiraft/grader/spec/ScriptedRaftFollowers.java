@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.RaftModelTest.SERVER;
+
+import com.google.protobuf.MessageLite;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.spec.RaftStep.AllReply;
+import io.multiraft.grader.spec.RaftStep.Reply;
+import io.multiraft.node.Address;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.RequestVoteReply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Plays the peers as voters and followers: they reply to the requests of the server under test, perhaps late. */
+final class ScriptedRaftFollowers implements Observer {
+    /** A reply of a peer that has not arrived yet. */
+    private record LateReply(ScriptedRaftPeer peer, Message request, MessageLite reply) {}
+
+    /**
+     * A reply that a peer has sent. If the test fails, the transcript must say which replies the server has handled.
+     *
+     * @param onNeverHandled corrects the transcript if the test fails before the reply arrives
+     * @param omittedSentence describes the reply if the transcript does not mention it
+     */
+    private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<String>> omittedSentence) {}
+
+    private final RaftModelTest test;
+    private final JudgedServer n1;
+    private final List<ScriptedRaftPeer> peers;
+    private final List<LateReply> lateReplies = new ArrayList<>();
+    private final Map<Message, ReplyInFlight> repliesInFlight = new HashMap<>();
+    private Optional<Supplier<String>> lastOmittedReply = Optional.empty();
+    private int positionOfOmittedReply;
+
+    ScriptedRaftFollowers(RaftModelTest test, JudgedServer n1, List<ScriptedRaftPeer> peers) {
+        this.test = test;
+        this.n1 = n1;
+        this.peers = peers;
+    }
+
+    @Override
+    public void onDeliver(Message message) {
+        if (message.to().equals(SERVER)) {
+            ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
+            lastOmittedReply = reply == null ? Optional.empty() : reply.omittedSentence();
+            positionOfOmittedReply = test.transcript().size();
+        }
+    }
+
+    /** Hands each request of the server to the peer that will reply to it. */
+    @Override
+    public void onSend(Message message) {
+        if (!message.isReply()) {
+            peer(message.to()).requests().add(message);
+        }
+    }
+
+    private ScriptedRaftPeer peer(Address address) {
+        return peers.stream()
+                .filter(peer -> peer.endpoint().address().equals(address))
+                .findFirst()
+                .orElseThrow(() -> new Violation(
+                        Property.PROTOCOL,
+                        "n1 sends a request to " + address + ", which is not another member of its group"));
+    }
+
+    /** After a violation, makes the transcript say which replies the server has handled. */
+    void correctTranscript() {
+        repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
+        lastOmittedReply.ifPresent(reply -> test.transcript().add(positionOfOmittedReply, reply.get()));
+    }
+
+    void reply(Reply step) {
+        ScriptedRaftPeer peer = step.peer().from(peers);
+        if (!peer.requests().isEmpty()) {
+            Message request = step.request().removeFrom(peer.requests());
+            peer.loseSnapshotRecords(step.keptRecords());
+            sendReply(peer, request, peer.handleRequest(request, n1.state().log()), step.isLate(), true);
+            test.run(2 * MILLI);
+        }
+    }
+
+    void replyInHigherTerm(Reply step) {
+        ScriptedRaftPeer peer = step.peer().from(peers);
+        if (!peer.requests().isEmpty()) {
+            long term = 1 + Math.max(peer.state().term(), n1.state().term());
+            peer.become(RaftSpecification.startElection(peer.state(), term, peer.name()));
+            reply(step);
+        }
+    }
+
+    void replyFromAll(AllReply step) {
+        int endOfSilent = step.firstSilentPeer() + Math.min(step.silentPeers(), peers.size() / 2);
+        for (int i = 0; i < peers.size(); i++) {
+            ScriptedRaftPeer peer = peers.get(i);
+            if (i >= step.firstSilentPeer() && i < endOfSilent) {
+                continue;
+            }
+            List<Message> requests = new ArrayList<>(peer.requests());
+            peer.requests().clear();
+            int first = step.losesOlderRequests() ? Math.max(0, requests.size() - 1) : 0;
+            reply(peer, requests.subList(first, requests.size()), true);
+        }
+        test.run(2 * MILLI);
+    }
+
+    /** Some peers reply to all requests of the server, except to those of the methods {@code ignored}. */
+    void replyToPendingRequests(List<ScriptedRaftPeer> replying, Set<String> ignored) {
+        for (ScriptedRaftPeer peer : replying) {
+            List<Message> requests = peer.requests().stream()
+                    .filter(request -> !ignored.contains(request.methodName()))
+                    .toList();
+            peer.requests().removeAll(requests);
+            reply(peer, requests, false);
+        }
+    }
+
+    boolean hasLateReplies() {
+        return !lateReplies.isEmpty();
+    }
+
+    void deliverLateReply(Pick which) {
+        if (lateReplies.isEmpty()) {
+            return;
+        }
+        LateReply late = which.removeFrom(lateReplies);
+        test.record("A late reply arrives. To " + describe(late.request()) + ", "
+                + late.peer().name() + " had replied " + describe(late.reply()) + ".");
+        late.peer().endpoint().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
+        test.run(2 * MILLI);
+    }
+
+    private void sendReply(
+            ScriptedRaftPeer peer, Message request, MessageLite reply, boolean isLate, boolean isRecorded) {
+        if (isRecorded) {
+            String sentence = peer.name() + " handles " + describe(request) + ", and replies " + describe(reply) + ".";
+            Consumer<String> correction = test.recordPreliminary(sentence);
+            Runnable markAsUndelivered = () -> correction.accept(sentence + " The reply does not arrive now.");
+            if (isLate) {
+                markAsUndelivered.run();
+            } else {
+                repliesInFlight.put(request, new ReplyInFlight(markAsUndelivered, Optional.empty()));
+            }
+        } else if (!isLate) {
+            Supplier<String> sentence = () -> "The peers reply to n1's requests. In the last reply that n1 receives, "
+                    + peer.name() + " answers " + describe(request) + ": " + describe(reply) + ".";
+            repliesInFlight.put(request, new ReplyInFlight(() -> {}, Optional.of(sentence)));
+        }
+        if (isLate) {
+            lateReplies.add(new LateReply(peer, request, reply));
+        } else {
+            peer.endpoint().reply(new ScriptedPeer.Incoming<>(request, null), reply);
+        }
+    }
+
+    /** A peer replies to several requests. If it rejects more than one, only the first rejection arrives now. */
+    private void reply(ScriptedRaftPeer peer, List<Message> requests, boolean isRecorded) {
+        boolean hasRejected = false;
+        for (Message request : requests) {
+            MessageLite reply = peer.handleRequest(request, n1.state().log());
+            boolean isRejection = reply instanceof AppendEntriesReply append && !append.getSuccess();
+            boolean isLate = isRejection && hasRejected;
+            sendReply(peer, request, reply, isLate, isRecorded);
+            hasRejected |= isRejection;
+        }
+    }
+
+    private String describe(Message request) {
+        return "the " + request.methodName() + " that n1 sent " + (n1.nowMicros() - request.sentMicros()) / MILLI
+                + " ms ago";
+    }
+
+    private static String describe(MessageLite reply) {
+        if (reply instanceof RequestVoteReply vote) {
+            return (vote.getVoteGranted() ? "with its vote" : "without its vote") + " in term " + vote.getTerm();
+        } else if (reply instanceof AppendEntriesReply append) {
+            String hint = append.getConflictIndex() == 0
+                    ? ""
+                    : ", conflict_term " + append.getConflictTerm() + " and conflict_index "
+                            + append.getConflictIndex();
+            return (append.getSuccess() ? "success" : "no success") + hint + " in term " + append.getTerm();
+        }
+        InstallSnapshotReply chunk = (InstallSnapshotReply) reply;
+        return (chunk.getDone() ? "done" : "next_offset " + chunk.getNextOffset()) + " in term " + chunk.getTerm();
+    }
+}

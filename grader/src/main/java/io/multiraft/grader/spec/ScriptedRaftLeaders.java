@@ -1,0 +1,405 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.RaftModelTest.REPLY_TIMEOUT;
+import static io.multiraft.grader.spec.RaftModelTest.SERVER;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.spec.RaftStep.AppendEntries;
+import io.multiraft.grader.spec.RaftStep.CommandSize;
+import io.multiraft.grader.spec.RaftStep.InstallSnapshot;
+import io.multiraft.grader.spec.RaftStep.Leader;
+import io.multiraft.grader.spec.RaftStep.RepeatRequest;
+import io.multiraft.grader.spec.RaftStep.RequestVote;
+import io.multiraft.grader.spec.RaftStep.RequestVoteAndLose;
+import io.multiraft.raft.Role;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import io.multiraft.raft.rpc.LogEntry;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.raft.rpc.RequestVoteReply;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import io.multiraft.raft.rpc.SnapshotRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Plays the peers as candidates and leaders: they send requests to the server under test. */
+final class ScriptedRaftLeaders {
+    /** A request that a peer has sent to the server. */
+    private record Sent(
+            ScriptedRaftPeer peer, MethodDescriptor<MessageLite, ?> rpc, MessageLite request, String text) {}
+
+    private final RaftModelTest test;
+    private final RaftJudge judge;
+    private final RaftTestProfile profile;
+    private final List<ScriptedRaftPeer> peers;
+    private final List<Sent> sent = new ArrayList<>();
+
+    ScriptedRaftLeaders(RaftModelTest test, RaftJudge judge, RaftTestProfile profile, List<ScriptedRaftPeer> peers) {
+        this.test = test;
+        this.judge = judge;
+        this.profile = profile;
+        this.peers = peers;
+    }
+
+    private <Q extends MessageLite, R extends MessageLite> R send(
+            ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, R replyType, String text) {
+        test.record(text);
+        ScriptedPeer.Call call = peer.endpoint().send(SERVER, rpc, request);
+        boolean replied = test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
+        if (!replied) {
+            throw new Violation(
+                    Property.PROTOCOL,
+                    "n1 does not reply to the " + rpc.getBareMethodName() + " within " + REPLY_TIMEOUT / MILLI + " ms");
+        }
+        test.run(MILLI);
+        @SuppressWarnings("unchecked")
+        R reply = (R) call.reply(replyType.getParserForType()).orElseThrow();
+        return reply;
+    }
+
+    // ==== Elections ==================================================================================================
+
+    private long termOf(ScriptedRaftPeer candidate, int termOffset) {
+        return Math.max(candidate.state().term() + 1, judge.state().term() + termOffset);
+    }
+
+    void requestVote(RequestVote step) {
+        ScriptedRaftPeer candidate = step.candidate().from(peers);
+        long term = termOf(candidate, step.termOffset());
+        catchUp(candidate, step.missingEntries());
+        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
+        RequestVoteRequest request = voteRequest(candidate);
+        int votes = step.reachesPeers() ? 1 + votesOfPeers(candidate, request) : 1;
+        RequestVoteReply reply = requestVote(candidate, request);
+        if (votes + (reply.getVoteGranted() ? 1 : 0) >= majority()) {
+            candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+            test.recordResult(candidate.name() + " becomes the leader of term " + term + ".");
+        }
+        observeTerm(candidate, reply.getTerm());
+    }
+
+    void requestVoteAndLose(RequestVoteAndLose step) {
+        ScriptedRaftPeer candidate = step.candidate().from(peers);
+        requestVoteAndLose(
+                candidate, termOf(candidate, step.termOffset()), step.lastTermOffset(), step.lastIndexOffset());
+    }
+
+    /**
+     * A candidate asks for a vote. Its last entry is invented, and similar to the server's. The candidate does not win,
+     * because all replies to it are lost, so nobody will ever see its log.
+     */
+    void requestVoteAndLose(ScriptedRaftPeer candidate, long term, int lastTermOffset, int lastIndexOffset) {
+        LogModel log = judge.state().log();
+        long lastTerm = Math.max(0, Math.min(term - 1, log.lastTerm() + lastTermOffset));
+        long lastIndex = lastTerm == 0 ? 0 : Math.max(1, log.lastIndex() + lastIndexOffset);
+        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
+        requestVote(
+                candidate,
+                voteRequest(candidate).toBuilder()
+                        .setLastLogIndex(lastIndex)
+                        .setLastLogTerm(lastTerm)
+                        .build());
+    }
+
+    /** Before its election, a peer may have received some entries of a leader. */
+    private void catchUp(ScriptedRaftPeer peer, int missingEntries) {
+        leaders().stream().filter(leader -> leader != peer).findFirst().ifPresent(leader -> {
+            long last = leader.state().log().lastIndex();
+            replicate(leader, peer, Math.max(0, last - missingEntries));
+        });
+    }
+
+    private RequestVoteReply requestVote(ScriptedRaftPeer candidate, RequestVoteRequest request) {
+        RequestVoteReply reply = send(
+                candidate,
+                RaftServiceGrpc.getRequestVoteMethod(),
+                request,
+                RequestVoteReply.getDefaultInstance(),
+                candidate.name() + ", a candidate of term " + request.getTerm() + " whose last entry is "
+                        + request.getLastLogIndex() + "@" + request.getLastLogTerm() + ", asks n1 for its vote.");
+        remember(candidate, RaftServiceGrpc.getRequestVoteMethod(), request);
+        test.recordResult(reply.getVoteGranted() ? "n1 grants it." : "n1 rejects it.");
+        return reply;
+    }
+
+    private static RequestVoteRequest voteRequest(ScriptedRaftPeer candidate) {
+        return RequestVoteRequest.newBuilder()
+                .setTerm(candidate.state().term())
+                .setCandidate(candidate.name())
+                .setLastLogIndex(candidate.state().log().lastIndex())
+                .setLastLogTerm(candidate.state().log().lastTerm())
+                .build();
+    }
+
+    private int votesOfPeers(ScriptedRaftPeer candidate, RequestVoteRequest request) {
+        int votes = 0;
+        for (ScriptedRaftPeer peer : peers) {
+            if (peer != candidate) {
+                RaftSpecification.Transition<RequestVoteReply> transition =
+                        RaftSpecification.requestVote(peer.state(), request);
+                peer.become(transition.next());
+                votes += transition.reply().getVoteGranted() ? 1 : 0;
+            }
+        }
+        return votes;
+    }
+
+    private int majority() {
+        return RaftSpecification.majority(peers.size() + 1);
+    }
+
+    private static void observeTerm(ScriptedRaftPeer peer, long term) {
+        peer.become(RaftSpecification.adoptTerm(peer.state(), term));
+    }
+
+    @SuppressWarnings("unchecked")
+    private void remember(ScriptedRaftPeer peer, MethodDescriptor<?, ?> rpc, MessageLite request) {
+        sent.add(new Sent(
+                peer,
+                (MethodDescriptor<MessageLite, ?>) rpc,
+                request,
+                test.transcript().get(test.transcript().size() - 1)));
+    }
+
+    /**
+     * The leaders among the peers, the one of the latest term first. A deposed leader may not know that it is deposed.
+     */
+    private List<ScriptedRaftPeer> leaders() {
+        return peers.stream()
+                .filter(ScriptedRaftPeer::isLeader)
+                .sorted(Comparator.comparing(
+                        (ScriptedRaftPeer peer) -> -peer.state().term()))
+                .toList();
+    }
+
+    /** The peer that acts as the leader in a step. If there is none, the peers first elect one without n1. */
+    private Optional<ScriptedRaftPeer> leader(Leader wanted) {
+        List<ScriptedRaftPeer> leaders = leaders();
+        if (leaders.isEmpty() || wanted.isNew()) {
+            for (int i = 0; i < peers.size(); i++) {
+                ScriptedRaftPeer peer = wanted.firstCandidate().plus(i).from(peers);
+                if (elect(peer)) {
+                    return Optional.of(peer);
+                }
+            }
+        }
+        return leaders.stream().skip(wanted.isOldest() ? leaders.size() - 1 : 0).findFirst();
+    }
+
+    /** Lets the peers elect {@code candidate} in a new term, if its log allows it. */
+    private boolean elect(ScriptedRaftPeer candidate) {
+        long term =
+                1 + peers.stream().mapToLong(peer -> peer.state().term()).max().orElse(0);
+        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
+        if (1 + votesOfPeers(candidate, voteRequest(candidate)) < majority()) {
+            return false;
+        }
+        candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+        return true;
+    }
+
+    // ==== Entries ====================================================================================================
+
+    void appendEntries(AppendEntries step) {
+        leader(step.leader()).ifPresent(leader -> appendEntries(leader, step));
+    }
+
+    private void appendEntries(ScriptedRaftPeer leader, AppendEntries step) {
+        if (profile.hasEntries()) {
+            appendNewEntries(leader, step.newEntries());
+            if (step.commits()) {
+                commit(leader);
+            }
+        }
+        LogModel log = leader.state().log();
+        long last = log.lastIndex();
+        long matching = log.commonPrefix(judge.state().log());
+        long wanted = switch (step.prev()) {
+            case LAST_MATCH -> matching;
+            case BEFORE_LAST_MATCH -> matching - 1;
+            case AFTER_LAST_MATCH -> matching + 1;
+            case HALFWAY_TO_LAST_MATCH -> matching / 2;
+            case LAST_OF_LOG -> last;
+            case NONE -> 0;
+        };
+        long prev = Math.max(0, Math.min(last, wanted));
+        long count = switch (step.portion()) {
+            case WHOLE -> last - prev;
+            case HALF -> (last - prev) / 2;
+            case ONE_ENTRY -> Math.min(last - prev, 1);
+            case NOTHING -> 0;
+        };
+        appendEntries(leader, prev, count);
+    }
+
+    private void appendEntries(ScriptedRaftPeer leader, long prev, long count) {
+        AppendEntriesRequest request = request(leader, prev, count);
+        String entries = count == 0 ? "a heartbeat" : LogModel.describeEntries(prev + 1, prev + count);
+        AppendEntriesReply reply = send(
+                leader,
+                RaftServiceGrpc.getAppendEntriesMethod(),
+                request,
+                AppendEntriesReply.getDefaultInstance(),
+                leader.name() + ", the leader of term " + request.getTerm() + ", sends " + entries + " after " + prev
+                        + "@" + request.getPrevLogTerm() + ", with leader_commit " + request.getLeaderCommit() + ".");
+        remember(leader, RaftServiceGrpc.getAppendEntriesMethod(), request);
+        test.recordResult(reply.getSuccess() ? "n1 accepts this." : "n1 rejects this.");
+        observeTerm(leader, reply.getTerm());
+    }
+
+    /**
+     * A new leader looks for the last matching entry, sends everything after it, and commits it. So the server applies
+     * its whole log, and each command can be compared.
+     */
+    void completeLog() {
+        ScriptedRaftPeer leader = peers.stream()
+                .sorted(Comparator.comparing(
+                                (ScriptedRaftPeer peer) -> -peer.state().log().lastTerm())
+                        .thenComparing(peer -> -peer.state().log().lastIndex()))
+                .filter(this::elect)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("the peers cannot elect a leader"));
+        if (judge.state().term() > leader.state().term()) {
+            observeTerm(leader, judge.state().term());
+            elect(leader);
+        }
+        long matching = leader.state().log().commonPrefix(judge.state().log());
+        if (matching < leader.state().log().lastIndex()) {
+            appendEntries(leader, matching + 1, 0);
+        }
+        appendEntries(leader, matching, 0);
+        if (profile.hasEntries()) {
+            appendNewEntries(leader, 1);
+            commit(leader);
+            appendEntries(leader, matching, leader.state().log().lastIndex() - matching);
+        }
+    }
+
+    private static AppendEntriesRequest request(ScriptedRaftPeer leader, long prev, long count) {
+        LogModel log = leader.state().log();
+        return AppendEntriesRequest.newBuilder()
+                .setTerm(leader.state().term())
+                .setLeader(leader.name())
+                .setPrevLogIndex(prev)
+                .setPrevLogTerm(log.term(prev))
+                .addAllEntries(log.entries().subList((int) prev, (int) (prev + count)))
+                .setLeaderCommit(leader.state().commitIndex())
+                .build();
+    }
+
+    private void appendNewEntries(ScriptedRaftPeer leader, int count) {
+        List<LogEntry> entries = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            entries.add(LogEntry.newBuilder()
+                    .setTerm(leader.state().term())
+                    .setCommand(test.newCommand(CommandSize.USUAL))
+                    .build());
+        }
+        leader.become(leader.state().withLog(leader.state().log().plus(entries)));
+    }
+
+    /** A leader copies its log to the other peers, and commits it if a majority has it even without n1. */
+    private void commit(ScriptedRaftPeer leader) {
+        ServerState state = leader.state();
+        long last = state.log().lastIndex();
+        int copies = 1;
+        for (ScriptedRaftPeer peer : peers) {
+            if (peer != leader && replicate(leader, peer, last)) {
+                copies++;
+            }
+        }
+        if (copies >= majority() && state.log().lastTerm() == state.term()) {
+            leader.become(state.withCommitIndex(last));
+        }
+    }
+
+    /** A leader copies the first {@code count} entries of its log to another peer; false if the peer rejects them. */
+    private static boolean replicate(ScriptedRaftPeer leader, ScriptedRaftPeer peer, long count) {
+        AppendEntriesRequest request = request(leader, 0, count);
+        RaftSpecification.Transition<AppendEntriesReply> transition =
+                RaftSpecification.appendEntries(peer.state(), request);
+        peer.become(transition.next());
+        return transition.reply().getSuccess();
+    }
+
+    // ==== Snapshots and repeated requests ============================================================================
+
+    void installSnapshot(InstallSnapshot step) {
+        leader(step.leader()).ifPresent(leader -> installSnapshot(leader, step));
+    }
+
+    private void installSnapshot(ScriptedRaftPeer leader, InstallSnapshot step) {
+        appendNewEntries(leader, step.newEntries());
+        commit(leader);
+        long index = leader.state().commitIndex() - step.lag();
+        if (index <= 0) {
+            return;
+        }
+        LogModel log = leader.state().log().prefix(index);
+        List<SnapshotRecord> records = CommandList.ofLog(log).records();
+        long next = Math.min(judge.snapshotRules().nextOffset(), records.size() - 1);
+        int offset = (int)
+                switch (step.offset()) {
+                    case EXPECTED -> next;
+                    case START -> 0;
+                    case TOO_HIGH -> Math.min(next + 2, records.size() - 1);
+                    case TOO_LOW -> next / 2;
+                };
+        int end = offset + Math.min(records.size() - offset, step.maxRecords());
+        InstallSnapshotRequest chunk = InstallSnapshotRequest.newBuilder()
+                .setTerm(leader.state().term())
+                .setLeader(leader.name())
+                .setLastIncludedIndex(index)
+                .setLastIncludedTerm(log.lastTerm())
+                .setOffset(offset)
+                .addAllRecords(records.subList(offset, end))
+                .setDone(end == records.size())
+                .build();
+        judge.snapshotRules().learnCommittedLog(log);
+        InstallSnapshotReply reply = send(
+                leader,
+                RaftServiceGrpc.getInstallSnapshotMethod(),
+                chunk,
+                InstallSnapshotReply.getDefaultInstance(),
+                leader.name() + ", the leader of term " + chunk.getTerm() + ", sends the records " + offset + " to "
+                        + (end - 1) + (chunk.getDone() ? ", the last ones," : "") + " of a snapshot that ends with "
+                        + log.lastEntry() + ".");
+        remember(leader, RaftServiceGrpc.getInstallSnapshotMethod(), chunk);
+        test.recordResult(
+                reply.getDone() ? "n1 replies done." : "n1 replies next_offset " + reply.getNextOffset() + ".");
+        observeTerm(leader, reply.getTerm());
+    }
+
+    void repeatRequest(RepeatRequest step) {
+        if (sent.isEmpty()) {
+            return;
+        }
+        int back = Math.min(sent.size() - 1, step.back());
+        Sent old = sent.get(sent.size() - 1 - back);
+        if (old.request() instanceof InstallSnapshotRequest chunk) {
+            judge.snapshotRules().learnCommittedLog(committedLog(chunk.getLastIncludedIndex()));
+        }
+        test.record("An earlier request arrives again: " + old.text());
+        ScriptedPeer.Call call = old.peer().endpoint().send(SERVER, old.rpc(), old.request());
+        test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
+        test.run(MILLI);
+    }
+
+    private LogModel committedLog(long index) {
+        return peers.stream()
+                .filter(peer -> peer.state().commitIndex() >= index)
+                .findFirst()
+                .map(peer -> peer.state().log().prefix(index))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.ShardModelTest.MILLI;
+
+import io.multiraft.config.Config;
+import io.multiraft.grader.check.shard.GarbageChecker;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.BucketData.BucketCommand;
+import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.spec.ShardStep.AdvanceNeighbour;
+import io.multiraft.grader.spec.ShardStep.Command;
+import io.multiraft.grader.spec.ShardStep.Retry;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardRequest;
+import java.util.List;
+import java.util.Optional;
+
+/** Plays the clients of a {@link ShardModelTest}, which send commands to the group under test and to its neighbours. */
+final class ScriptedShardClients {
+    /** A client. It has at most one command in progress. */
+    private static final class Client {
+        private final long id;
+        private long lastSequence;
+        private Optional<BucketCommand> last = Optional.empty();
+
+        Client(long id) {
+            this.id = id;
+        }
+    }
+
+    private final ShardModelTest test;
+    private final GroupUnderTest group;
+    private final ShardJudge judge;
+    private final ShardKeys keys;
+    private final List<Config> history;
+    private final List<NeighbourGroup> neighbours;
+    private final List<Client> clients = List.of(new Client(101), new Client(102), new Client(103));
+
+    /** The client that reads and writes in all buckets after the last step. The transcript omits its commands. */
+    private final Client examiner = new Client(104);
+
+    private ScriptedPeer clientEndpoint;
+    private int valueCount;
+
+    ScriptedShardClients(
+            ShardModelTest test,
+            GroupUnderTest group,
+            ShardJudge judge,
+            ShardKeys keys,
+            List<Config> history,
+            List<NeighbourGroup> neighbours) {
+        this.test = test;
+        this.group = group;
+        this.judge = judge;
+        this.keys = keys;
+        this.history = history;
+        this.neighbours = neighbours;
+    }
+
+    void addTo(Simulation simulation) {
+        clientEndpoint = simulation.addScriptedPeer(new Address("client"));
+        clientEndpoint.onReply(this::recordReply);
+    }
+
+    void sendCommand(Command step) {
+        String key = step.key().from(keys.inBucket(step.bucket().below(keys.bucketCount())));
+        String value = step.hasValue() ? newValue() : "";
+        send(newCommand(step.client().from(clients), step.operation(), key, value), receiver(step.server()));
+        test.run(step.pauseMillis() * MILLI);
+    }
+
+    private Server receiver(Optional<Pick> server) {
+        return server.map(pick -> pick.from(group.servers())).orElseGet(group::leader);
+    }
+
+    private String newValue() {
+        return "v" + ++valueCount + ";";
+    }
+
+    /** A pick that varies between runs, for the checks after the last step. */
+    Pick varyingPick() {
+        return new Pick(valueCount);
+    }
+
+    private BucketCommand newCommand(Client client, Operation operation, String key, String value) {
+        BucketCommand command = new BucketCommand(client.id, ++client.lastSequence, operation, key, value);
+        client.last = Optional.of(command);
+        judge.learn(command);
+        return command;
+    }
+
+    private void send(BucketCommand command, Server server) {
+        ShardRequest request = ShardRequest.newBuilder()
+                .setClientId(command.clientId())
+                .setSequence(command.sequence())
+                .setCommand(KvCommand.newBuilder()
+                        .setOperation(command.operation())
+                        .setKey(BucketData.bytesOf(command.key()))
+                        .setValue(BucketData.bytesOf(command.value())))
+                .setConfigVersion(history.size() - 1)
+                .build();
+        if (command.clientId() != examiner.id) {
+            test.record("A client sends " + server.address() + " " + command + " (bucket "
+                    + keys.bucketOf(command.key()) + ").");
+        }
+        clientEndpoint.send(server.address(), ShardKvServiceGrpc.getDoCommandMethod(), request);
+    }
+
+    private void recordReply(Message reply) {
+        ShardRequest request = reply.request().parse(ShardRequest.parser());
+        if (request.getClientId() != examiner.id) {
+            test.record(
+                    reply.from() + " replies " + reply.parse(KvReply.parser()).getError() + " to command "
+                            + request.getSequence() + " of client " + request.getClientId() + ".");
+        }
+    }
+
+    /**
+     * A client repeats its last command, unless this was a Get. If a neighbour serves the bucket, the neighbour may
+     * execute the command.
+     */
+    void retry(Retry step) {
+        Optional<BucketCommand> last = step.client().from(clients).last;
+        if (last.filter(command -> command.operation() != Operation.GET).isEmpty()) {
+            return;
+        }
+        Optional<NeighbourGroup> owner = neighbours.stream()
+                .filter(neighbour -> neighbour
+                        .state()
+                        .servedBuckets()
+                        .containsKey(keys.bucketOf(last.get().key())))
+                .findFirst();
+        if (owner.isPresent() && step.prefersNeighbour()) {
+            test.record("A client repeats " + last.get() + " at group "
+                    + owner.get().gid() + ".");
+            execute(owner.get(), last.get());
+        } else {
+            send(last.get(), receiver(step.server()));
+            test.run(step.pauseMillis() * MILLI);
+        }
+    }
+
+    // ==== Commands for the neighbours ================================================================================
+
+    void appendTo(NeighbourGroup neighbour, AdvanceNeighbour step) {
+        List<Integer> served = List.copyOf(neighbour.state().servedBuckets().keySet());
+        for (int i = step.appends(); i > 0 && !served.isEmpty(); i--) {
+            String key = step.keys().plus(i).from(keys.inBucket(step.bucket().from(served)));
+            executeNew(neighbour, newCommand(step.clients().plus(i).from(clients), Operation.APPEND, key, newValue()));
+        }
+    }
+
+    /** Changes each bucket that a neighbour serves, and deletes all keys of one. */
+    void changeBucketsOfNeighbours() {
+        // group 1 may still have old records of this bucket
+        int emptiedBucket = new Pick(history.size()).below(keys.bucketCount());
+        for (NeighbourGroup neighbour : neighbours) {
+            for (int bucket : neighbour.state().servedBuckets().keySet()) {
+                List<String> ofBucket = keys.inBucket(bucket);
+                if (bucket == emptiedBucket) {
+                    ofBucket.forEach(
+                            key -> executeNew(neighbour, newCommand(clients.get(0), Operation.DELETE, key, "")));
+                } else {
+                    executeNew(neighbour, newCommand(clients.get(0), Operation.APPEND, ofBucket.get(1), newValue()));
+                    executeNew(neighbour, newCommand(clients.get(1), Operation.PUT, ofBucket.get(2), ""));
+                }
+            }
+        }
+    }
+
+    private void executeNew(NeighbourGroup neighbour, BucketCommand command) {
+        test.record("Group " + neighbour.gid() + " executes " + command + ".");
+        execute(neighbour, command);
+    }
+
+    private void execute(NeighbourGroup neighbour, BucketCommand command) {
+        int bucket = keys.bucketOf(command.key());
+        if (!ShardSpecification.isDuplicate(neighbour.state().servedBuckets().get(bucket), command)) {
+            neighbour.become(ShardSpecification.execute(neighbour.state(), bucket, command));
+            judge.executedElsewhere(command);
+        }
+    }
+
+    // ==== After the last step ========================================================================================
+
+    /** The first write to a bucket shows its whole content to the judge. */
+    void useAllBuckets() {
+        if (!judge.state().servedBuckets().isEmpty()) {
+            test.record("A client reads and writes a key in each bucket that group 1 serves.");
+        }
+        for (int bucket : judge.state().servedBuckets().keySet()) {
+            String key = keys.inBucket(bucket).get(0);
+            sendAsExaminer(Operation.GET, key, "");
+            sendAsExaminer(Operation.APPEND, key, newValue());
+        }
+        test.run(10 * MILLI);
+    }
+
+    /** The size of this value reveals an old copy of its bucket, however a server encodes the copy. */
+    void writeLargeValue() {
+        int bucket = varyingPick().below(keys.bucketCount());
+        String value = SimRandom.of(valueCount).nextLetters(GarbageChecker.LARGE_VALUE_BYTES);
+        test.record("A client writes a value of " + value.length() + " bytes to bucket " + bucket + ".");
+        sendAsExaminer(Operation.PUT, keys.inBucket(bucket).get(1), value);
+        test.run(10 * MILLI);
+    }
+
+    private void sendAsExaminer(Operation operation, String key, String value) {
+        BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
+        judge.learn(command);
+        send(command, group.leader());
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests.lab3;
+
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.Pick;
+import java.util.function.Supplier;
+
+/** A step of a {@link ConfigModelTest}. */
+sealed interface ConfigStep {
+    /**
+     * n1 executes a new command, which may be invalid.
+     *
+     * @param random creates the stream for generating the command, whose addresses depend on the earlier commands
+     * @param hasOtherBucketCount whether it was received by a server with another number of buckets
+     */
+    record Change(Supplier<SimRandom> random, boolean hasOtherBucketCount) implements ConfigStep {}
+
+    /** n1 executes an earlier command again, as if another client had sent it. */
+    record Repeat(Pick command) implements ConfigStep {}
+
+    /** n1 is asked for an existing version. In step 3B, this is always the latest one. */
+    record QueryExisting(Pick version) implements ConfigStep {}
+
+    /** n1 is asked for the version that is {@code distance} higher than the latest one. */
+    record QueryAfterLatest(int distance) implements ConfigStep {}
+
+    /** n1 is asked for a version with a special number. */
+    record QueryNumber(long version) implements ConfigStep {}
+
+    /** n1 executes a query that was received by a server with another number of buckets. */
+    record QueryWithOtherBucketCount() implements ConfigStep {}
+
+    /** n2 executes the next commands of the log. */
+    record CatchUp(int commands) implements ConfigStep {}
+
+    /** A server restarts. */
+    record Restart(Pick server) implements ConfigStep {}
+
+    /** n2 installs a snapshot of n1. */
+    record InstallSnapshot() implements ConfigStep {}
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests.lab3;
+
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.Draw;
+import io.multiraft.grader.spec.Pick;
+import java.util.List;
+
+/** What can happen in a {@link ConfigModelTest}. A kind of step that is listed several times is drawn more often. */
+enum ConfigTestProfile {
+    /** Step 3B: no server restarts, and nobody asks for an older version. */
+    COMMANDS(Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.REPEAT, Kind.QUERY, Kind.CATCH_UP),
+
+    /** Step 3C: also restarts, snapshots, and queries for all versions. */
+    HISTORY(
+            Kind.CHANGE,
+            Kind.CHANGE,
+            Kind.CHANGE,
+            Kind.REPEAT,
+            Kind.QUERY,
+            Kind.CATCH_UP,
+            Kind.RESTART,
+            Kind.INSTALL_SNAPSHOT),
+
+    /** Step 3C: some commands were received by a server with another number of buckets. */
+    BUCKET_COUNTS(
+            Kind.CHANGE,
+            Kind.CHANGE,
+            Kind.OTHER_BUCKET_COUNT,
+            Kind.QUERY_WITH_OTHER_BUCKET_COUNT,
+            Kind.CATCH_UP,
+            Kind.RESTART,
+            Kind.INSTALL_SNAPSHOT);
+
+    /** The kinds of {@link ConfigStep} that a profile can list. */
+    private enum Kind {
+        CHANGE,
+        REPEAT,
+        QUERY,
+        CATCH_UP,
+        RESTART,
+        INSTALL_SNAPSHOT,
+        OTHER_BUCKET_COUNT,
+        QUERY_WITH_OTHER_BUCKET_COUNT
+    }
+
+    private static final int MAX_STEPS = 25;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
+    private final List<Kind> kinds;
+
+    ConfigTestProfile(Kind... kinds) {
+        this.kinds = List.of(kinds);
+    }
+
+    List<ConfigStep> drawSteps(long seed) {
+        return Draw.steps(kinds, MAX_STEPS, seed, ConfigTestProfile::toStep);
+    }
+
+    private static ConfigStep toStep(Kind kind, Draw draw) {
+        int choice = draw.choice();
+        int amount = draw.amount();
+        return switch (kind) {
+            case CHANGE -> new ConfigStep.Change(() -> SimRandom.of(choice, draw.selector(), amount), false);
+            case OTHER_BUCKET_COUNT -> new ConfigStep.Change(() -> SimRandom.of(choice, amount), true);
+            case REPEAT -> new ConfigStep.Repeat(new Pick(choice));
+            case QUERY -> new Pick(choice).from(queries(new Pick(amount)));
+            case QUERY_WITH_OTHER_BUCKET_COUNT -> new ConfigStep.QueryWithOtherBucketCount();
+            case CATCH_UP -> new ConfigStep.CatchUp(1 + amount % 5);
+            case RESTART -> new ConfigStep.Restart(new Pick(draw.selector()));
+            case INSTALL_SNAPSHOT -> new ConfigStep.InstallSnapshot();
+        };
+    }
+
+    private static List<ConfigStep> queries(Pick existingVersion) {
+        return List.of(
+                new ConfigStep.QueryExisting(existingVersion),
+                new ConfigStep.QueryAfterLatest(0),
+                new ConfigStep.QueryNumber(ConfigCommands.LATEST),
+                new ConfigStep.QueryAfterLatest(1),
+                new ConfigStep.QueryNumber(-2),
+                new ConfigStep.QueryNumber(Long.MIN_VALUE),
+                new ConfigStep.QueryNumber(1L << 32));
+    }
+}
