@@ -54,6 +54,23 @@ class EarlierCodeTest {
         assertPassesATestOfAllLayers("reference", old);
     }
 
+    @Test
+    void oldCodeIsAlsoGradedInIsolation() throws IOException {
+        Path old = Releases.unpack("ebe42e8", "code", folder).resolve("reference");
+        // Makes the sources unique, so that they are not in the cache and are compiled in the sandbox.
+        FileAccess.write(old.resolve("lab3-configserver/src/main/java/io/multiraft/lab3/A.java"), "// " + old.toUri());
+        LabCommand grade = LabCommand.run(
+                "grade",
+                "theBooksVersion6ToTheByte",
+                "--isolated",
+                "--schedules=1",
+                "--jobs=1",
+                "--impl=" + old,
+                "--raft=reference",
+                "--kv=reference");
+        assertThat(grade.exitCode()).as(grade.out() + grade.err()).isZero();
+    }
+
     private static void assertPassesATestOfAllLayers(String kv, String others) {
         LabCommand grade = LabCommand.run(
                 "grade",
