@@ -12,6 +12,10 @@
       <outputDirectory>grader</outputDirectory>
     </file>
     <file>
+      <source>${project.build.directory}/classes.txt</source>
+      <outputDirectory>grader</outputDirectory>
+    </file>
+    <file>
       <source>${project.basedir}/../lab</source>
       <fileMode>0755</fileMode>
       <lineEnding>unix</lineEnding>
