@@ -4,6 +4,7 @@ package io.multiraft.grader.cli;
 import com.google.common.base.Throwables;
 import io.multiraft.grader.bench.BenchCommand;
 import io.multiraft.grader.classroom.cli.ClassCommand;
+import io.multiraft.grader.classroom.cli.SubmitCommand;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.ConfigClientCommand;
@@ -41,6 +42,7 @@ public final class Lab implements Callable<Integer> {
             GradeCommand.class,
             WatchCommand.class,
             ProgressCommand.class,
+            SubmitCommand.class,
             TodoCommand.class,
             HintCommand.class,
             ReplayCommand.class,

@@ -25,7 +25,7 @@ public final class JUnitXml {
     public static String text(GradeReport report) {
         StringWriter writer = new StringWriter();
         try {
-            XMLStreamWriter xml = XMLOutputFactory.newInstance().createXMLStreamWriter(writer);
+            XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(writer);
             new JUnitXml(xml).writeSuites(report);
             xml.close();
         } catch (XMLStreamException e) {
