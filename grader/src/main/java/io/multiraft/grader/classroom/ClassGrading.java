@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.base.Suppliers;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Arrival;
@@ -19,11 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Grades the submissions for one lab. Every submission gets exactly one result. A submission that already has one
@@ -38,6 +40,11 @@ public final class ClassGrading {
     private final LabOptions options;
     private final Settings settings;
     private final GradingProcess process;
+
+    /** With a roster, the members of a team have the same code, which is graded once. The key is its hash. */
+    private final Map<String, Supplier<SubmissionResult>> resultsByCode = new ConcurrentHashMap<>();
+
+    private final boolean sharesResults;
 
     /** Receives each result. Several threads call it, but never at the same time. */
     @FunctionalInterface
@@ -64,6 +71,7 @@ public final class ClassGrading {
         this.lab = tests.get(0).lab();
         this.maxPoints = tests.stream().mapToLong(TestCase::points).sum();
         this.options = options;
+        this.sharesResults = results.roster().isPresent();
         this.settings = options.settings(GraderVersion.of(tests));
         this.process = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox);
     }
@@ -93,17 +101,14 @@ public final class ClassGrading {
 
     private void complete(HandIn handIn, Listener listener) {
         Optional<SubmissionResult> earlier = results.result(lab, handIn.names().get(0));
-        List<SubmissionResult> team = new ArrayList<>();
-        for (String name : handIn.names()) {
-            team.add(complete(name, handIn, team.stream().findFirst()));
-        }
+        List<SubmissionResult> team =
+                handIn.names().stream().map(name -> complete(name, handIn)).toList();
         synchronized (this) {
             listener.completed(team.get(0), earlier);
         }
     }
 
-    /** {@code ofTeam} is the result of the first member of the team, if {@code name} is another one. */
-    private SubmissionResult complete(String name, HandIn handIn, Optional<SubmissionResult> ofTeam) {
+    private SubmissionResult complete(String name, HandIn handIn) {
         Optional<SubmissionResult> earlier = results.result(lab, name);
         Arrival arrival = handIn.arrival();
         if (handIn.code() == null) {
@@ -129,16 +134,23 @@ public final class ClassGrading {
         boolean isAccepted = code.changedGivenCode().isEmpty()
                 || options.acceptsChangedCode()
                 || ofSameCode.filter(result -> result.status() == Status.GRADED).isPresent();
-        SubmissionResult result = ofTeam.filter(each -> hash.equals(each.code()) && each.regradeReason() == null)
-                .map(each -> each.renamed(name))
-                .orElseGet(() -> isAccepted
-                        ? gradeCopy(name, code)
-                        : withoutPoints(name, Status.CHANGED_GIVEN_CODE, describeChanges(code), hash));
+        SubmissionResult result = isAccepted
+                ? gradeOnce(name, code)
+                : withoutPoints(name, Status.CHANGED_GIVEN_CODE, describeChanges(code), hash);
         return store(result.with(arrival), earlier, code);
     }
 
     private boolean isStillValid(SubmissionResult result, String hash) {
         return result.isStillValid(hash, settings, options.timeLimitMinutes());
+    }
+
+    private SubmissionResult gradeOnce(String name, StudentCode code) {
+        return sharesResults
+                ? resultsByCode
+                        .computeIfAbsent(code.hash(), hash -> Suppliers.memoize(() -> gradeCopy(name, code)))
+                        .get()
+                        .renamed(name)
+                : gradeCopy(name, code);
     }
 
     /** The stored code is not touched until there is a result, so that an interruption cannot separate the two. */

@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 public final class EarlierDownloads {
     private final ResultFolder results;
     private final String lab;
+    private final Set<String> known;
 
     /** Uses the results of {@code lab} in {@code results}. */
     public EarlierDownloads(ResultFolder results, String lab) {
         this.results = results;
         this.lab = lab;
+        this.known = Set.copyOf(results.submissionNames(lab));
     }
 
     /**
@@ -38,12 +40,17 @@ public final class EarlierDownloads {
     public Optional<String> reasonToKeepResult(HandIn handIn, Intake intake, Set<String> assigned) {
         String name = handIn.names().get(0);
         SubmissionResult current = results.result(lab, name).orElse(null);
-        if (current == null || current.code() == null || current.arrival() == null) {
+        if (current == null
+                || !known.containsAll(handIn.names())
+                || current.code() == null
+                || current.arrival() == null) {
             return Optional.empty();
         }
         boolean isSameFile = current.arrival().file().equals(handIn.arrival().file());
         if ((!isSameFile && intake.mentions(current.arrival().file())) // this download has both, and has decided
-                || assigned.stream().anyMatch(handIn.arrival().file()::contains)
+                || assigned.stream()
+                        .anyMatch(file -> handIn.arrival().file().contains(file)
+                                || current.arrival().file().contains(file))
                 || handIn.names().stream()
                         .anyMatch(member -> results.result(lab, member).isEmpty())) {
             return Optional.empty();
@@ -105,7 +112,6 @@ public final class EarlierDownloads {
      */
     public Set<String> withdrawResults(Intake intake) {
         Set<String> withdrawn = new TreeSet<>();
-        Set<String> known = Set.copyOf(results.submissionNames(lab));
         for (Student student : intake.missing()) {
             Optional.of(student.key())
                     .filter(known::contains)

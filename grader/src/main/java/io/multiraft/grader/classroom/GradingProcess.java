@@ -6,6 +6,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.JavaCommand;
 import io.multiraft.grader.run.Json;
 import io.multiraft.grader.run.Sandbox;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -129,7 +130,8 @@ final class GradingProcess {
         try {
             // in a thread of its own, because the common pool has fewer threads than there are processes
             CompletableFuture<String> messages = CompletableFuture.supplyAsync(
-                    () -> firstBytes(process.getErrorStream()), task -> new Thread(task, "messages").start());
+                    () -> firstBytes(new BufferedInputStream(process.getErrorStream())),
+                    task -> new Thread(task, "messages").start());
             boolean ended = process.waitFor(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
             end(process);
             int exitCode = process.waitFor();

@@ -58,18 +58,15 @@ class TermTest {
         return files;
     }
 
-    /** All three have correct code. Lin's has byte order marks, and Okafor's has comments in GBK and is packed twice. */
+    /** All three have the same correct code, with byte order marks, so that it is graded only once. */
     private void writeDownload() {
+        Map<String, byte[]> correct = startingWith(bytes("\uFEFF"), solved("lab1"));
         Map<String, byte[]> canvas = new TreeMap<>();
         canvas.put("lindaya_1001_50001_lab1.zip", zip(below(LAB1, skeleton())));
-        canvas.put("lindaya_1001_50007_lab1-1.zip", zip(below(LAB1, startingWith(bytes("\uFEFF"), solved("lab1")))));
-        byte[] comment = "// 多数派\r\n".getBytes(Charset.forName("GBK"));
-        canvas.put(
-                "okaforben_LATE_1002_50002_lab1.zip",
-                zip(Map.of("lab1.zip", zip(below(LAB1, startingWith(comment, solved("lab1")))))));
-        solved("lab1")
-                .forEach((name, content) ->
-                        canvas.put("ruizcarla_1003_" + (50010 + canvas.size()) + "_" + name, content));
+        canvas.put("lindaya_1001_50007_lab1-1.zip", zip(below(LAB1, correct)));
+        canvas.put("okaforben_LATE_1002_50002_lab1.zip", zip(Map.of("lab1.zip", zip(below(LAB1, correct)))));
+        correct.forEach(
+                (name, content) -> canvas.put("ruizcarla_1003_" + (50010 + canvas.size()) + "_" + name, content));
         FileAccess.writeAll(folder, below("canvas/", canvas));
         FileAccess.writeAll(
                 folder,
@@ -122,13 +119,16 @@ class TermTest {
         Map<String, byte[]> wrong = Skeleton.upTo("1A", SampleFiles.HOME, "lab1").files().entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, file -> bytes(file.getValue().replace("members / 2 + 1", "1"))));
-        FileAccess.writeAll(folder, Map.of("late/Eli Stone.zip", zip(wrong)));
+        FileAccess.writeAll(
+                folder,
+                Map.of("late/Eli Stone.zip", zip(startingWith("// 多数派\r\n".getBytes(Charset.forName("GBK")), wrong))));
         assertThat(run(0, "grade", "lab1", path("late")).out())
                 .contains("with a secret seed")
                 .doesNotContain("missing");
         SubmissionResult stone = new ResultFolder(folder.resolve("results"))
                 .result("lab1", "1004")
                 .orElseThrow();
+        assertThat(stone.status()).isEqualTo(SubmissionResult.Status.GRADED);
         assertThat(stone.score()).isBetween(0L, 20L);
 
         FileAccess.write(folder.resolve("results/class.toml"), """
@@ -220,6 +220,17 @@ class TermTest {
         assertThat(run(0, "grade", "lab1", path("second"), "--teams=none").out())
                 .contains("1001 no longer has a result");
         assertThat(run(0, "table").out()).containsPattern("1001 +Lin +0 +0 +lab1: nothing handed in");
+    }
+
+    @Test
+    void groupsWhoseMembersHandInDifferentCodeAreNotTakenForTeams() {
+        FileAccess.write(folder.resolve("roster.csv"), "id,Group\n1001,Monday\n1002,Monday\n");
+        handIn("class/1001", "lab1");
+        handIn("class/1002", "lab1");
+        assertThat(run(2, "grade", "lab1", path("class"), "--roster", path("roster.csv"))
+                        .err())
+                .contains("--teams none");
+        assertThat(folder.resolve("results")).doesNotExist();
     }
 
     @Test

@@ -132,12 +132,14 @@ final class ClassGradeCommand implements Callable<Integer> {
         Intake intake = read(roster, assigned);
         Map<HandIn, String> notGraded =
                 roster.isEmpty() ? Map.of() : replacedByOtherDownloads(intake, assigned.keySet());
-        if (intake.handIns().isEmpty()) {
+        if (intake.handIns().isEmpty()
+                && intake.strays().stream().noneMatch(stray -> assigned.containsKey(stray.name()))) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
         } else if (isDryRun) {
             printLine("This was a dry run: nothing was graded or stored.");
             return ExitCode.OK;
         }
+        roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, results));
         Sandbox.Mode sandbox =
                 ClassGradingOptions.checkSandbox(chosen, spec.commandLine().getErr());
         List<String> strays = intake.strays().stream()
@@ -195,14 +197,12 @@ final class ClassGradeCommand implements Callable<Integer> {
     /** The submissions that must not replace a result from another download, with the reasons. */
     private Map<HandIn, String> replacedByOtherDownloads(Intake intake, Set<String> assigned) {
         Map<HandIn, String> reasons = new LinkedHashMap<>();
+        EarlierDownloads earlier = new EarlierDownloads(results, lab);
         for (HandIn handIn : intake.handIns()) {
-            new EarlierDownloads(results, lab)
-                    .reasonToKeepResult(handIn, intake, assigned)
-                    .ifPresent(reason -> {
-                        printLine(String.join(" + ", handIn.names()) + " keeps the result from another download: "
-                                + reason);
-                        reasons.put(handIn, reason);
-                    });
+            earlier.reasonToKeepResult(handIn, intake, assigned).ifPresent(reason -> {
+                printLine(String.join(" + ", handIn.names()) + " keeps the result from another download: " + reason);
+                reasons.put(handIn, reason);
+            });
         }
         return reasons;
     }

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.HandIn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,31 @@ final class RosterOptions {
                         ? ""
                         : " and " + Quantity.of(teams, "team") + " from the column " + roster.teamColumn()
                                 + " (if they do not hand in together, add --teams none)");
+    }
+
+    /**
+     * A column "Group" may also list small tutorials. If most groups have a file for each member, with different code,
+     * the instructor has to decide.
+     */
+    void requireRealTeams(Roster roster, Intake intake, ResultFolder results) {
+        boolean isGuess = teams == null
+                && !roster.teamColumn().matches("(?i)|.*(team|小组|队).*")
+                && results.roster()
+                        .filter(stored -> stored.teamColumn().equals(roster.teamColumn()))
+                        .isEmpty();
+        List<HandIn> groups = intake.handIns().stream()
+                .filter(handIn -> handIn.names().size() > 1)
+                .toList();
+        long workingAlone = groups.stream()
+                .filter(group -> group.isRepeated()
+                        && intake.uploads().get(group.names().get(0)).size()
+                                >= group.names().size() - 1)
+                .count();
+        if (isGuess && workingAlone > 0 && 2 * workingAlone >= groups.size()) {
+            throw new IllegalArgumentException("students with the same " + roster.teamColumn()
+                    + " have handed in different code;" + " add --teams none if they work alone, or --teams \""
+                    + roster.teamColumn() + "\" if they are teams");
+        }
     }
 
     /** The owners that {@code --assign} names, by file. */

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /** Tells the instructor what a download contains, before anything is graded. */
 public final class IntakeReport {
+    private static final int MAX_FILES = 3;
+
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Student> students = new HashMap<>();
 
@@ -86,7 +88,9 @@ public final class IntakeReport {
 
     private static String files(HandIn handIn, Intake intake) {
         Arrival arrival = handIn.arrival();
-        return String.join(", ", intake.uploads().get(handIn.names().get(0)))
+        List<String> files = intake.uploads().get(handIn.names().get(0));
+        return String.join(", ", files.subList(0, Math.min(files.size(), MAX_FILES)))
+                + (files.size() > MAX_FILES ? " and " + (files.size() - MAX_FILES) + " more" : "")
                 + (arrival.time() == null ? "" : "  (" + arrival.time() + ")")
                 + (arrival.markedLate() ? "  (late)" : "");
     }

@@ -160,7 +160,11 @@ record Label(Platform platform, String who, String account, String time, boolean
         if (byId.size() != 1) {
             return byName;
         } else if (!byName.mentionsAnybody()) {
-            return Match.of(byId).uncertain();
+            // a name such as team_1001_1002_lab1.zip only looks like one of Canvas
+            return Match.of(Stream.concat(byId.stream(), index.withAccount(sequence.toString()).stream())
+                            .distinct()
+                            .toList())
+                    .uncertain();
         }
         List<Student> named = byName.hasOwner() ? byName.students() : byName.candidates();
         return named.containsAll(byId)

@@ -111,9 +111,14 @@ record Sheet(String name, List<Row> rows) {
                 .setLenientEof(isTrial)
                 .get();
         List<Row> rows = new ArrayList<>();
+        Pattern swallowedRow = Pattern.compile("\\n(\\w*+" + Pattern.quote(String.valueOf(separator))
+                + ")?\\p{Alpha}?\\d{4,}+" + Pattern.quote(String.valueOf(separator)));
         long line = 1;
         try (CSVParser parser = CSVParser.parse(text, format)) {
             for (CSVRecord record : parser) {
+                if (!isTrial && record.stream().anyMatch(swallowedRow.asPredicate())) {
+                    throw new IOException("a later quotation mark has closed the cell");
+                }
                 add(file, rows, line, record.toList());
                 line = parser.getCurrentLineNumber() + 1;
             }

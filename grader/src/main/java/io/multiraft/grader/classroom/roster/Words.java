@@ -22,7 +22,7 @@ record Words(List<String> words, List<Boolean> followsSpace) {
     /** What file names contain besides the name of a student, often without a separator. */
     private static final Pattern ASSIGNMENT =
             Pattern.compile("lab[ _-]?\\d(?!\\d)|\\d{4}-\\d\\d-\\d\\d(\\D\\d\\d(?!\\d)){0,3}"
-                    + "|第[一二三四五六七八九十\\d]次|(实验|作业)([一二三四]|\\d(?!\\d))?|分布式(系统)?|报告|源?代码|提交|补交|最终版?|修改版|副本|的"
+                    + "|第[一二三四五六七八九十\\d]次|(实验|作业)([一二三四]|\\d(?!\\d))?|分布式(系统)?|报告|源?代码|提交|补交|最终版?|修改版|副本|同学|的"
                     + "|(?<=[\\d一二三四五六七八九十])班");
 
     static Words of(String text) {

@@ -149,7 +149,10 @@ final class GradeCalculation {
                             + " all alike, enter ./lab class grade with --change-settings");
         }
         folder.state(lab)
-                .ifPresent(state -> state.strays().forEach((download, files) -> {
+                .ifPresent(state -> state.strays().forEach((download, strays) -> {
+                    List<String> files = strays.stream()
+                            .filter(file -> !state.assigned().containsKey(file))
+                            .toList();
                     if (!files.isEmpty()) {
                         notes.add(lab + ": these files in " + download + " belong to nobody, and are not graded: "
                                 + Lateness.some(files));

@@ -102,6 +102,7 @@ class IntakeTest {
             DayaLinLab1.zip                                              | 1001       |
             team07.zip                                                   | 1005 1006  |
             Team 7-Bo Berg_80_assignsubmission_file_/a.zip               | 1005 1006  |
+            team_1001_1002_lab1.zip                                      | 1001 1002  |
             1001_1002_lab1.zip                                           | 1001 1002  |
             """)
     void aFileIsAssignedByIdLoginNameOrTeam(String name, String owners, String time) {

@@ -85,6 +85,7 @@ class RosterReaderTest {
             name/Li Hua/Li Hua          | :3: the name Li Hua occurs twice
             id,name/2.02703E+11,Lin     | :2: a spreadsheet has rounded this id
             name,id/Lin, Daya,1001      | :2: this row has more cells
+            id,name/1001,"Lin/1002,"Bo" | :2: a quotation mark is not closed
             id,name/1,"Lin/2,Ruiz       | :2: a quotation mark is not closed
             """)
     void aListThatIsNotClearIsRefused(String text, String message) {
