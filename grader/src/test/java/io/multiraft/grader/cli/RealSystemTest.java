@@ -80,14 +80,18 @@ class RealSystemTest {
         for (LabProcess each : running) {
             assertThat(each.terminate()).isEqualTo(SIGTERM_EXIT);
             assertThat(each.out()).last().asString().startsWith("stopped: kv");
-            // whether a server has had to wait for the others depends on the speed of the machine
-            assertThat(each.err()).allMatch(line -> line.contains("does not vote until"));
+            assertThat(each.err()).allMatch(RealSystemTest::isWaitingNotice);
         }
         for (int id = 1; id <= 3; id++) {
             startServer(id, servers);
         }
         assertThat(get(session, "log")).isEqualTo(found(acknowledged.toString()));
         assertThat(get(session, "gone")).isEqualTo(new KvResult.NoSuchKey());
+    }
+
+    /** Whether a server has had to wait for others depends on the speed of the machine. */
+    private static boolean isWaitingNotice(String line) {
+        return line.contains("does not vote until") || line.contains("is waiting for the config servers");
     }
 
     private static JsonNode json(String text) throws IOException {
@@ -118,7 +122,7 @@ class RealSystemTest {
         assertThat(second.awaitExitCode()).isEqualTo(2);
         assertThat(second.err()).singleElement().asString().contains("-1 is in use by process");
         assertThat(cluster.terminate()).isEqualTo(SIGTERM_EXIT);
-        assertThat(cluster.err()).isEmpty();
+        assertThat(cluster.err()).allMatch(RealSystemTest::isWaitingNotice);
 
         lab("cluster", "up", "--data", data, "--impl", "reference").awaitReady();
         assertThat(outputOf("kv", "get", "a", "--timeout", "60", "--data", data, "--impl", "reference"))

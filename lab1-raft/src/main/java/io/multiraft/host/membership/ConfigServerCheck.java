@@ -28,11 +28,11 @@ final class ConfigServerCheck {
     private final ConfigLink link;
     private final Network network;
     private final Problems problems;
-    private final Duration startedAt;
 
     /** Those that the user has named, and the other members of their group. */
     private final Set<String> servers = new TreeSet<>();
 
+    private Duration startedAt = Duration.ZERO;
     private boolean hasHeardFromOne;
     private boolean isConfirmed;
     private boolean hasClaimed;
@@ -42,7 +42,6 @@ final class ConfigServerCheck {
         this.link = link;
         this.network = network;
         this.problems = problems;
-        this.startedAt = network.now();
         link.servers().forEach(address -> servers.add(address.text()));
     }
 
@@ -52,7 +51,12 @@ final class ConfigServerCheck {
     }
 
     /** Runs a round now, and further ones for as long as the server runs. */
-    void runRound() {
+    void start() {
+        startedAt = network.now();
+        runRound();
+    }
+
+    private void runRound() {
         boolean claim = link.hasJoined() || member.identity().getMigrated();
         boolean greets = !isConfirmed || claim != hasClaimed;
         hasClaimed = claim;

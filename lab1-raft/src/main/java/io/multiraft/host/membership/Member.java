@@ -49,10 +49,10 @@ final class Member {
     private final Consumer<Identity> store;
     private final Problems problems;
     private final boolean firstStart;
-    private final Duration startedAt;
     private final Set<String> toGreet = new TreeSet<>();
     private final Set<String> met = new TreeSet<>();
     private Identity identity;
+    private Duration startedAt = Duration.ZERO;
     private Runnable onSettled = () -> {};
 
     private Set<String> lastRepliers = Set.of();
@@ -66,7 +66,6 @@ final class Member {
         this.network = network;
         this.store = store;
         this.problems = problems;
-        this.startedAt = network.now();
         toGreet.addAll(peers());
     }
 
@@ -77,6 +76,7 @@ final class Member {
     /** Begins the rounds. Calls {@code whenSettled} once, when the server is admitted or has to wait for others. */
     void start(Runnable whenSettled) {
         onSettled = whenSettled;
+        startedAt = network.now();
         runRound();
     }
 

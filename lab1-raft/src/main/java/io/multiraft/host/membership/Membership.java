@@ -100,7 +100,7 @@ public final class Membership implements ConnectionGuard {
     public void start(Runnable whenSettled) {
         runUnlessClosed(() -> member.start(() -> {
             whenSettled.run();
-            configServerCheck.ifPresent(ConfigServerCheck::runRound);
+            configServerCheck.ifPresent(ConfigServerCheck::start);
         }));
     }
 
