@@ -61,6 +61,9 @@ public final class Watch {
                 () -> {
                     for (int key = Terminal.readKey(); key >= 0; key = Terminal.readKey()) {
                         char pressed = Character.toLowerCase((char) key);
+                        if (pressed == 'q') {
+                            break; // another read would take input that is meant for the shell
+                        }
                         events.add(() -> handleKey(pressed));
                     }
                     events.add(() -> quit = true);
@@ -142,7 +145,6 @@ public final class Watch {
 
     private void handleKey(char key) {
         switch (key) {
-            case 'q' -> quit = true;
             case 'h' -> screen.showNextHint();
             case 'l' -> screen.showOrHideList();
             case 'r' -> restart(screen.failedTest());
