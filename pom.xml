@@ -19,7 +19,22 @@
     <module>lab2-kv</module>
     <module>lab3-configserver</module>
     <module>lab4-shardkv</module>
+    <!-- not for students -->
+    <module>grader/text</module>
+    <module>grader/simulator</module>
+    <module>grader/platform</module>
+    <module>grader/loader</module>
+    <module>grader/kit</module>
+    <module>grader/lab1</module>
+    <module>grader/lab2</module>
+    <module>grader/lab3</module>
+    <module>grader/lab4</module>
+    <module>grader/page</module>
+    <module>grader/runner</module>
+    <module>grader/system</module>
+    <module>grader/instructor</module>
     <module>grader</module>
+    <!-- end -->
   </modules>
 
   <properties>
@@ -426,6 +441,8 @@
             </goals>
             <configuration>
               <failOnWarning>true</failOnWarning>
+              <!-- A module names only the highest of the project's modules that it uses. -->
+              <ignoredUsedUndeclaredDependencies>io.multiraft:*</ignoredUsedUndeclaredDependencies>
               <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
               <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
             </configuration>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
 <!-- The archive for instructors and readers: this repository, with the compiled grader in place of its sources. -->
-<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+<assembly>
   <id>package</id>
   <formats>
     <format>zip</format>

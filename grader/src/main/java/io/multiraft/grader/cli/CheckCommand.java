@@ -6,7 +6,7 @@ import io.multiraft.grader.check.history.Pruning;
 import io.multiraft.grader.check.history.RecordedHistories;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
-import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.timeline.HistoryTimeline;
 import java.io.IOException;
 import java.io.PrintWriter;

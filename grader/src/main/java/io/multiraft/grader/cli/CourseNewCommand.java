@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ReferenceJar;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.publish.PublishedReference;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
-import io.multiraft.grader.run.Json;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;

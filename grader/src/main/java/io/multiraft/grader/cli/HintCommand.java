@@ -3,8 +3,8 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.options.LabHome;
-import io.multiraft.grader.run.JavaCommand;
+import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.LabHome;
 import java.util.List;
 
 /** Composes the command line with which {@code ./lab} starts itself in other processes. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.live.LiveReport;
 import io.multiraft.grader.live.LiveRun;
 import io.multiraft.grader.live.LiveSetup;
@@ -10,9 +13,6 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
-import io.multiraft.grader.run.Json;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.launcher.ExitCode;
 
 /**
  * The main class of the grader's jar. It needs no library, so it can report that one is missing. Java itself would then

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.MutantEvaluation;
 import io.multiraft.grader.mutants.MutantReport;
@@ -11,9 +14,6 @@ import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
-import io.multiraft.grader.run.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.run.TestCatalogue;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
-import io.multiraft.grader.run.Json;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.PrintWriter;
 import java.util.List;

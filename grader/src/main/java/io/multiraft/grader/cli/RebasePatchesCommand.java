@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRebase;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.Renames;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

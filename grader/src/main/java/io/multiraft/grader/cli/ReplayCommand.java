@@ -2,10 +2,10 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.AllLayerOptions;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.Grading;

@@ -2,8 +2,8 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.compat.TestNames;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.watch.Browser;

@@ -3,8 +3,8 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.PrintWriter;

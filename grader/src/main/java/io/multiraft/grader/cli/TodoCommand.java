@@ -2,10 +2,10 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;

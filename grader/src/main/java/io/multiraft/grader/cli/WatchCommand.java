@@ -2,8 +2,8 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.watch.Watch;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

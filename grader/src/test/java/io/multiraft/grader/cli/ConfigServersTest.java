@@ -4,7 +4,7 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.cluster.LocalCluster;
-import io.multiraft.grader.options.ExitCode;
+import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

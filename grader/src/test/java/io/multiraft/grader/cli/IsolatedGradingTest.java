@@ -3,8 +3,8 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
-import io.multiraft.grader.options.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.multiraft.grader.options.ExitCode;
-import io.multiraft.grader.options.LabHome;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

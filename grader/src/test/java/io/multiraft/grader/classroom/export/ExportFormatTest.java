@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.run.Json;
+import io.multiraft.grader.files.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

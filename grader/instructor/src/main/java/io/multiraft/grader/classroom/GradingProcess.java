@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.Sandbox;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs {@code ./lab grade} in a process of its own, so that no submission can stop the grading of the others. The
+ * process is killed after a time limit, and only the beginning of its standard error is kept.
+ */
+final class GradingProcess {
+    private static final int MAX_MESSAGE_BYTES = 20_000;
+
+    private final Path home;
+    private final Duration timeLimit;
+    private final Sandbox.Mode sandbox;
+    private volatile boolean shuttingDown;
+
+    /**
+     * How the process has ended.
+     *
+     * @param report empty if the process has written none, or if it timed out
+     * @param timedOut whether the process was ended because of the time limit
+     * @param messages beginning of what it has printed to standard error
+     */
+    record Outcome(Optional<GradeReport> report, boolean timedOut, int exitCode, String messages) {}
+
+    /**
+     * Takes the parameters that are the same for all submissions.
+     *
+     * @param home root of this repository
+     */
+    GradingProcess(Path home, Duration timeLimit, Sandbox.Mode sandbox) {
+        this.home = home;
+        this.timeLimit = timeLimit;
+        this.sandbox = sandbox;
+    }
+
+    /** Grades the repository {@code name} in the folder {@code sources}. */
+    Outcome grade(String lab, Path sources, String name, Settings settings) {
+        return grade(List.of(lab, "--brief"), sources, name, settings);
+    }
+
+    /** Runs one test of this repository. If it fails, the report names the page that shows the failure. */
+    Outcome analyse(String test, Path sources, String name, Settings settings) {
+        return grade(List.of(test), sources, name, settings);
+    }
+
+    private Outcome grade(List<String> target, Path sources, String name, Settings settings) {
+        try {
+            Path reportFile = Files.createTempFile("lab-report-", ".json");
+            // all users of a machine can read the arguments of a process, but only its owner can read a temporary file
+            Path seedOption = Files.createTempFile("lab-seed-", ".txt");
+            try {
+                Files.writeString(seedOption, "--seed " + settings.seed());
+                List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.cli.Lab");
+                command.add("grade");
+                command.addAll(target);
+                command.addAll(arguments(name, settings, reportFile));
+                command.add("@" + seedOption.toAbsolutePath());
+                if (settings.isolated()) {
+                    // the child gets a longer time limit, so that timeLimit, which run() enforces, is reached first
+                    command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
+                    command.addAll(List.of("--sandbox", sandbox.name()));
+                }
+                return run(command, sources, reportFile);
+            } finally {
+                Files.deleteIfExists(reportFile);
+                Files.deleteIfExists(seedOption);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * With isolation, the process judges the runs of other processes. It then needs the optimising JIT compiler, above
+     * all for a fast SHA-256.
+     */
+    private List<String> javaOptions(Settings settings) {
+        return List.of(
+                "-XX:TieredStopAtLevel=" + (settings.isolated() ? 4 : 1),
+                "-XX:FreqInlineSize=100",
+                "-XX:InlineSmallCode=600",
+                "-Xmx1g",
+                "-Dlab.home=" + home,
+                "-Dlab.endsWithParent=true");
+    }
+
+    /** The submission is named by a relative path, so that the report does not depend on the location of the folder. */
+    private static List<String> arguments(String name, Settings settings, Path reportFile) {
+        return List.of(
+                "--impl",
+                "./" + name,
+                "--jobs",
+                "1",
+                "--schedules",
+                Long.toString(settings.schedules()),
+                "--json",
+                reportFile.toString());
+    }
+
+    private Outcome run(List<String> command, Path folder, Path reportFile) throws IOException {
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        Thread endWithThisProcess = new Thread(() -> {
+            shuttingDown = true;
+            end(process);
+        });
+        Runtime.getRuntime().addShutdownHook(endWithThisProcess);
+        try {
+            // in a thread of its own, because the common pool has fewer threads than there are processes
+            CompletableFuture<String> messages = CompletableFuture.supplyAsync(
+                    () -> firstBytes(new BufferedInputStream(process.getErrorStream())),
+                    task -> new Thread(task, "messages").start());
+            boolean ended = process.waitFor(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+            end(process);
+            int exitCode = process.waitFor();
+            if (shuttingDown) {
+                throw new CancellationException("the grading was cancelled"); // so that no result is stored
+            }
+            boolean hasReport = ended && Files.size(reportFile) > 0;
+            return new Outcome(
+                    hasReport ? Optional.of(Json.read(reportFile, GradeReport.class)) : Optional.empty(),
+                    !ended,
+                    exitCode,
+                    messages.join());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the grading was interrupted", e);
+        } finally {
+            end(process);
+            removeHook(endWithThisProcess);
+        }
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // this process is ending, so the hook runs
+        }
+    }
+
+    /** Ends the process and those that it has started. What it has printed can still be read. */
+    private static void end(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the streams
+    }
+
+    private static String firstBytes(InputStream stream) {
+        try (stream) {
+            byte[] start = stream.readNBytes(MAX_MESSAGE_BYTES);
+            stream.transferTo(OutputStream.nullOutputStream());
+            return new String(start, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            return ""; // the process was ended while it wrote
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.export.ExportFormat;
+import io.multiraft.grader.classroom.submission.FileNames;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.ExitCode;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Converts the results of a class for a learning platform. */
+@Command(
+        name = "export",
+        headerHeading = "Example: ./lab class export --format gradescope%n%n",
+        description = "Write the result of each submission in the format of a learning platform. Students may see these"
+                + " files: they contain neither the seed nor the names of hidden tests.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class ClassExportCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "One of: ${COMPLETION-CANDIDATES}.",
+            required = true)
+    private ExportFormat format;
+
+    @Mixin
+    private ClassOptions options;
+
+    @Option(
+            names = "--to",
+            paramLabel = "DIR",
+            description = "Write the files to DIR/LAB. Default for DIR: exports/FORMAT in the folder with the results.")
+    private Path target;
+
+    @Override
+    public Integer call() {
+        ResultFolder results = options.results();
+        Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
+        ExportFormat.Context context = new ExportFormat.Context(options.hiddenTests(), System.getenv(), Instant.now());
+        List<SubmissionResult> all = results.labs().stream()
+                .flatMap(lab -> results.results(lab).stream())
+                .toList();
+        if (format == ExportFormat.CLASSROOM50
+                && all.stream().map(SubmissionResult::submission).distinct().count() > 1) {
+            throw new IllegalArgumentException(
+                    "Classroom 50 describes one submission in its environment variables, but " + results.root()
+                            + " has several; use this format in its autograder, or choose another one");
+        }
+        for (SubmissionResult result : all) {
+            String name = FileNames.portable(result.submission()) + "." + format.fileExtension();
+            FileAccess.write(folder.resolve(result.lab()).resolve(name), format.convert(result, context));
+        }
+        int files = all.size();
+        spec.commandLine().getOut().println(files + (files == 1 ? " file is in " : " files are in ") + folder);
+        return ExitCode.OK;
+    }
+}

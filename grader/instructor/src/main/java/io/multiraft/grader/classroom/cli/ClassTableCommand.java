@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.Gradebook;
+import io.multiraft.grader.classroom.table.HtmlTable;
+import io.multiraft.grader.classroom.table.TextTable;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.ExitCode;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows the grades of a class. */
+@Command(
+        name = "table",
+        headerHeading = "Example: ./lab class table --html class.html%n%n",
+        description =
+                "Show the points of all submissions, and for each step the properties that they violate most often.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class ClassTableCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ClassOptions options;
+
+    @Mixin
+    private RulesOptions rules;
+
+    @Option(names = "--csv", paramLabel = "FILE", description = "Also write the table to FILE as CSV.")
+    private Path csv;
+
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write a page with more details to FILE.")
+    private Path html;
+
+    @Option(
+            names = "--gradebook",
+            paramLabel = "FILE",
+            description = "Also write the roster with the grades to FILE, as CSV that a learning platform imports.")
+    private Path gradebook;
+
+    @Option(
+            names = "--xlsx",
+            paramLabel = "FILE",
+            description = "Also write the roster with the grades to FILE, for Excel.")
+    private Path xlsx;
+
+    @Override
+    public Integer call() {
+        GradeTable table = rules.table(options.results());
+        List<String> notes = new ArrayList<>(table.notes());
+        if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
+            throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
+        } else if (gradebook != null) {
+            FileAccess.write(gradebook, Gradebook.csv(table, notes::add));
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        TextTable.lines(table).forEach(out::println);
+        out.flush();
+        notes.forEach(note -> spec.commandLine().getErr().println("lab: " + note));
+        if (csv != null) {
+            FileAccess.write(csv, TextTable.csv(table));
+        }
+        if (html != null) {
+            FileAccess.write(html, HtmlTable.page(table));
+        }
+        if (xlsx != null) {
+            FileAccess.writeAll(
+                    xlsx.toAbsolutePath().getParent(), Map.of(xlsx.getFileName().toString(), Gradebook.xlsx(table)));
+        }
+        return ExitCode.OK;
+    }
+}

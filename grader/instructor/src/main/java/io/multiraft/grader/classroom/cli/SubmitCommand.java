@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.classroom.LabOptions;
+import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Step;
+import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.TestCase;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Packs a student's code for handing in. */
+@Command(
+        name = "submit",
+        headerHeading = "Example: ./lab submit lab1%n%n",
+        description = "Pack your code of a lab and of the earlier labs into one archive, and grade this archive as your"
+                + " instructor will. Then upload it to the platform of your course.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+public final class SubmitCommand implements Callable<Integer> {
+    /** The same code gives the same archive. */
+    private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "LAB",
+            arity = "0..1",
+            description = "Lab to hand in, for example lab1. Default: the last one whose first step you have written.")
+    private String lab;
+
+    @Option(names = "--to", paramLabel = "FILE", description = "The archive to write. Default: LAB-submission.zip.")
+    private Path target;
+
+    @Option(
+            names = "--schedules",
+            paramLabel = "N",
+            description = "Total number of random fault schedules. Default: as in ./lab class grade.")
+    private Long schedules;
+
+    private final Path home = LabHome.path();
+
+    @Override
+    public Integer call() throws IOException {
+        if (schedules != null && schedules < 1) {
+            throw new IllegalArgumentException("--schedules must be positive");
+        }
+        String chosen = lab == null ? lastStartedLab() : lab;
+        List<TestCase> tests = ClassOptions.testsOf(chosen);
+        Path archive = target == null ? Path.of(chosen + "-submission.zip") : target;
+        if (!archive.toString().endsWith(".zip")) {
+            throw new IllegalArgumentException("--to needs the name of a zip file, for example " + chosen + ".zip");
+        }
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        StudentCode.labsUpTo(chosen).forEach(each -> files.putAll(filesOf(each)));
+        try (TemporaryFolder folder = new TemporaryFolder("lab-submit-")) {
+            Path packed = Files.write(folder.path().resolve("submission.zip"), zip(files));
+            StudentCode code = StudentCode.read(new Submission("submission", packed), chosen, home);
+            FileAccess.writeAll(
+                    archive.toAbsolutePath().getParent(),
+                    Map.of(archive.getFileName().toString(), Files.readAllBytes(packed)));
+            printLine("wrote " + archive + " with " + Quantity.of(code.files().size(), "file") + ":");
+            code.files().keySet().forEach(file -> printLine("  " + file));
+            Stream.concat(code.remarks().stream(), code.missingEarlierLab(chosen).stream())
+                    .forEach(remark -> printLine("warning: " + remark));
+            FileAccess.writeAll(folder.path().resolve("code"), code.files());
+            return grade(chosen, tests, folder.path().resolve("code"), archive);
+        } catch (RejectedSubmissionException e) {
+            throw new IllegalArgumentException(
+                    "nothing was written, because this could not be graded: " + e.getMessage(), e);
+        }
+    }
+
+    private SortedMap<String, byte[]> filesOf(String packageLab) {
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        if (Files.isDirectory(home.resolve(StudentCode.folderOf(packageLab)))) {
+            SourceTree.of(home, "mine", Layer.firstOf(packageLab))
+                    .files()
+                    .forEach(file -> files.put(FileAccess.relativePath(home, file), FileAccess.readBytes(file)));
+        }
+        return files;
+    }
+
+    private String lastStartedLab() {
+        return LabStep.ALL.stream()
+                .filter(step -> step.name().endsWith("A"))
+                .filter(step -> {
+                    Collection<byte[]> files = filesOf(step.lab()).values();
+                    Pattern todo = Pattern.compile("TodoException\\(\\s*\"" + step.name());
+                    return !files.isEmpty()
+                            && files.stream()
+                                    .noneMatch(file -> todo.matcher(
+                                                    TextFile.decode(file).text())
+                                            .find());
+                })
+                .map(LabStep::lab)
+                .reduce((first, second) -> second)
+                .orElse("lab1");
+    }
+
+    private static byte[] zip(Map<String, byte[]> files) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, byte[]> file : files.entrySet()) {
+                ZipEntry entry = new ZipEntry(file.getKey());
+                entry.setTimeLocal(TIME_OF_ENTRIES);
+                zip.putNextEntry(entry);
+                zip.write(file.getValue());
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    private int grade(String chosen, List<TestCase> tests, Path code, Path archive) {
+        printLine("grading the archive ...");
+        LabOptions options = LabOptions.defaults(chosen);
+        GradeReport report;
+        try {
+            report = new Grading(
+                            home,
+                            ImplementationChoice.all(code.toString()),
+                            options.seed(),
+                            Runtime.getRuntime().availableProcessors(),
+                            (completed, total, events) -> {})
+                    .grade(tests, schedules == null ? options.schedules() : schedules, true);
+        } catch (ImplementationException e) {
+            spec.commandLine().getErr().println(e.getMessage());
+            printLine(archive + " would get no points. Correct the code, and enter ./lab submit again.");
+            return ExitCode.FAILURE;
+        }
+        report.notes().forEach(this::printLine);
+        for (Step step : report.labs().get(0).steps()) {
+            printLine("  " + step.step() + "  " + step.score() + "/" + step.max());
+        }
+        printLine(archive + " scores " + report.score() + "/" + report.max() + " in " + chosen
+                + ". Your instructor may use other random faults and further tests.");
+        printLine("Nothing was sent: upload this file to the platform of your course.");
+        return report.hasErrors() ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+    }
+
+    private void printLine(String text) {
+        spec.commandLine().getOut().println(text);
+    }
+}

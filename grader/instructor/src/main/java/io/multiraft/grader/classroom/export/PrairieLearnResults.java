@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.export;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.report.GradeReport;
+import java.util.List;
+
+/**
+ * The results of one submission in the format of PrairieLearn's external graders.
+ *
+ * @param gradable false if the attempt does not count, for example because the code does not compile
+ * @param score share of all points, from 0 to 1; null if the submission is not gradable
+ * @param formatErrors why the submission is not gradable
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record PrairieLearnResults(
+        boolean gradable,
+        Double score,
+        String message,
+        @JsonProperty("format_errors") List<String> formatErrors,
+        List<Test> tests) {
+
+    /** The result of a test. */
+    record Test(
+            String name,
+            String description,
+            long points,
+            @JsonProperty("max_points") long maxPoints,
+            String message,
+            String output) {}
+
+    static String text(StudentReport report) {
+        GradeReport grades = report.report();
+        if (!report.gradable()) {
+            String reason = report.steps().get(0).tests().get(0).failure().message();
+            return Json.toIndentedText(new PrairieLearnResults(
+                            false, null, "The submission was not graded.", List.of(reason), null))
+                    + "\n";
+        }
+        List<Test> tests = report.steps().stream()
+                .flatMap(step -> step.tests().stream().map(test -> test(step.step(), test)))
+                .toList();
+        return Json.toIndentedText(new PrairieLearnResults(
+                        true,
+                        grades.max() == 0 ? 0 : (double) grades.score() / grades.max(),
+                        grades.score() + " of " + grades.max() + " points",
+                        null,
+                        tests))
+                + "\n";
+    }
+
+    private static Test test(String step, GradeReport.Test test) {
+        return new Test(
+                step + " " + test.name(),
+                test.title(),
+                test.earned(),
+                test.points(),
+                test.status().label(),
+                StudentReport.describe(test));
+    }
+}

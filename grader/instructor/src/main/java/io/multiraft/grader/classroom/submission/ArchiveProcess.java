@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.submission;
+
+import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.sim.UntrustedText;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the {@link ArchiveReader} in a process with its own heap. The libraries that parse archives allocate as much
+ * memory as the headers demand, so one archive could otherwise fill the heap that all submissions share.
+ *
+ * <p>A process reads one archive after the other, because starting it takes longer than reading. It ends when its
+ * parent does. Its answer to the URI of an archive is the reason for a rejection, or an empty text followed by the
+ * problems and the source files.
+ */
+final class ArchiveProcess {
+    private static final int MAX_HEAP_MB = 256;
+
+    /** The reader checks its time limit only between entries. After this time, the process is killed. */
+    private static final Duration TIME_LIMIT = ArchiveReader.TIME_LIMIT.plusSeconds(10);
+
+    private static final Queue<ArchiveProcess> IDLE = new ConcurrentLinkedQueue<>();
+
+    private final Process process;
+    private final DataOutputStream requests;
+    private final DataInputStream answers;
+
+    private ArchiveProcess() throws IOException {
+        List<String> command = JavaCommand.of(
+                List.of("-Xmx" + MAX_HEAP_MB + "m", "-XX:TieredStopAtLevel=1"), ArchiveProcess.class.getName());
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        requests = new DataOutputStream(process.getOutputStream());
+        answers = new DataInputStream(process.getInputStream());
+    }
+
+    /** Adds the source files in {@code archive} to {@code sources}, in {@code folder}, which may be empty. */
+    static void read(Path archive, String folder, SourceFiles sources) throws RejectedSubmissionException {
+        try {
+            ArchiveProcess idle = IDLE.poll();
+            ArchiveProcess reader = idle != null && idle.process.isAlive() ? idle : new ArchiveProcess();
+            List<String> problems = new ArrayList<>();
+            Map<String, byte[]> files = new TreeMap<>();
+            String rejection = reader.ask(archive, problems, files);
+            IDLE.add(reader);
+            if (!rejection.isEmpty()) {
+                throw new RejectedSubmissionException(Reason.UNREADABLE, rejection);
+            }
+            problems.forEach(sources::addProblem);
+            for (Map.Entry<String, byte[]> file : files.entrySet()) {
+                sources.add(folder + file.getKey(), new ByteArrayInputStream(file.getValue()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the reason for a rejection, or an empty text. If this method fails, the process has ended. */
+    private String ask(Path archive, List<String> problems, Map<String, byte[]> files)
+            throws IOException, RejectedSubmissionException {
+        long deadlineNanos = System.nanoTime() + TIME_LIMIT.toNanos();
+        CompletableFuture<Void> timeout = CompletableFuture.runAsync(
+                process.toHandle()::destroyForcibly,
+                CompletableFuture.delayedExecutor(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+        try {
+            requests.writeUTF(archive.toUri().toASCIIString()); // a URI preserves a file name in any encoding
+            requests.flush();
+            String rejection = answers.readUTF();
+            for (int remaining = answers.readInt(); remaining > 0; remaining--) {
+                problems.add(answers.readUTF());
+            }
+            for (int remaining = answers.readInt(); remaining > 0; remaining--) {
+                String path = answers.readUTF();
+                byte[] content = new byte[answers.readInt()];
+                answers.readFully(content);
+                files.put(path, content);
+            }
+            return rejection;
+        } catch (IOException e) {
+            process.destroyForcibly();
+            ArchiveReader.checkDeadline(deadlineNanos);
+            throw new IOException("the process that reads the archive has ended", e);
+        } finally {
+            timeout.cancel(false);
+        }
+    }
+
+    /** Answers the requests on standard input. */
+    public static void main(String[] args) throws IOException {
+        DataInputStream input = new DataInputStream(System.in);
+        DataOutputStream output =
+                new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+        while (true) {
+            try {
+                answer(Path.of(URI.create(input.readUTF())), output);
+            } catch (EOFException e) {
+                return;
+            }
+        }
+    }
+
+    private static void answer(Path archive, DataOutputStream output) throws IOException {
+        SourceFiles sources = new SourceFiles();
+        try {
+            sources = sourcesIn(archive);
+            output.writeUTF("");
+        } catch (RejectedSubmissionException e) {
+            output.writeUTF(e.getMessage());
+        }
+        output.writeInt(sources.problems().size());
+        for (String problem : sources.problems()) {
+            output.writeUTF(UntrustedText.printable(problem));
+        }
+        output.writeInt(sources.contents().size());
+        for (Map.Entry<String, byte[]> file : sources.contents().entrySet()) {
+            output.writeUTF(file.getKey());
+            output.writeInt(file.getValue().length);
+            output.write(file.getValue());
+        }
+        output.flush();
+    }
+
+    private static SourceFiles sourcesIn(Path archive) throws RejectedSubmissionException {
+        SourceFiles sources = new SourceFiles();
+        try {
+            ArchiveReader.read(archive, sources);
+        } catch (OutOfMemoryError e) {
+            throw new RejectedSubmissionException(
+                    Reason.UNREADABLE, "reading the archive needs more than " + MAX_HEAP_MB + " MB of memory");
+        }
+        return sources;
+    }
+}

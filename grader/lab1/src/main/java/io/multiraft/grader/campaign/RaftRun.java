@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.campaign;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.raft.ProposalChecker;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.node.Address;
+import io.multiraft.raft.RaftConfig;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * A run of a Raft group that follows a random schedule. After all faults have ended, the group must elect a leader
+ * within a limited virtual time. From step 1B on, commands are proposed while there are faults, and new ones must be
+ * committed after the faults. Some runs end with the failure of the leader, after which the other servers must recover,
+ * too.
+ */
+public final class RaftRun extends ReplicatedRun {
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
+    private static final long RANDOM_STREAM = 0x574F524B;
+
+    /** Workload parameter: average virtual time between two proposals; 0: no commands are proposed. */
+    public static final String PROPOSAL_INTERVAL = "proposeEveryMicros";
+
+    /** Workload parameter: length of a command in bytes. */
+    public static final String COMMAND_BYTES = "commandBytes";
+
+    /** Workload parameter: number of entries between two compactions; 0: logs are not compacted. */
+    public static final String ENTRIES_PER_COMPACTION = "compactEvery";
+
+    /** Workload parameter: maximum payload of a message in bytes. */
+    public static final String PAYLOAD_BYTES = "payloadBytes";
+
+    /** Workload parameter: heartbeat interval. Election timeouts are 4 to 8 times as long. */
+    public static final String HEARTBEAT_MILLIS = "heartbeatMillis";
+
+    /** Workload parameter: 1 if terms, votes and entries that a server has confirmed must survive its crashes. */
+    public static final String CHECK_DURABILITY = "restartsJudged";
+
+    /** Workload parameter: 1 if commands must be committed at the end of the run; 0: it is enough to elect a leader. */
+    public static final String MUST_COMMIT = "mustCommit";
+
+    /**
+     * Workload parameter: a term that is sent to all servers at the start, so that terms are large numbers; 0: none.
+     */
+    public static final String FIRST_TERM = "firstTerm";
+
+    /** Address from which the requests with {@link #FIRST_TERM} are sent. */
+    private static final Address TERM_RAISER = new Address("prelude");
+
+    private final RaftFactory factory;
+    private final ReplicaGroup group;
+    private final SimRandom random;
+    private final ProposalChecker proposals;
+    private final List<ByteString> acceptedDuringFaults = new ArrayList<>();
+    private final List<ByteString> acceptedAfterFaults = new ArrayList<>();
+    private long proposedCommands;
+    private long commitsDuringOutages;
+
+    /** For commands that are not applied yet: the servers that have been unreachable since the proposal. */
+    private final Map<ByteString, Set<Address>> proposedDuringOutage = new HashMap<>();
+
+    /** The highest term in which a final command was accepted. */
+    private long finalTerm;
+
+    /** Creates a run without starting it. */
+    public RaftRun(Schedule schedule, RaftFactory factory) {
+        super(schedule);
+        this.factory = factory;
+        this.random = SimRandom.of(schedule.seed(), RANDOM_STREAM);
+        this.group =
+                ReplicaGroup.createObserved(simulation, schedule.nodes(), schedule.workload(CHECK_DURABILITY) != 0);
+        this.proposals = new ProposalChecker(group.monitor());
+    }
+
+    @Override
+    Collection<ReplicaGroup> groups() {
+        return List.of(group);
+    }
+
+    @Override
+    void bootServers() {
+        RaftConfig config = new RaftConfig(group.servers(), raftOptions());
+        for (Address member : group.servers()) {
+            simulation.addNode(
+                    member, RaftHarness.nodeFactory(factory, config, schedule.workload(ENTRIES_PER_COMPACTION)));
+        }
+        if (schedule.workload(FIRST_TERM) > 0 && group.servers().size() > 1) {
+            raiseTerms(schedule.workload(FIRST_TERM));
+        }
+    }
+
+    /** There are no clients: the run itself proposes commands to the servers. */
+    @Override
+    List<Client> createClients() {
+        return List.of();
+    }
+
+    @Override
+    void startOtherWorkload() {
+        if (schedule.workload(PROPOSAL_INTERVAL) > 0) {
+            simulation.after(schedule.workload(PROPOSAL_INTERVAL), this::proposeNow);
+        }
+    }
+
+    /**
+     * Sends each server a RequestVote with {@code term}. The candidate is always another member, as if it had started
+     * an election and crashed before the run began. The replies are ignored.
+     */
+    private void raiseTerms(long term) {
+        List<Address> members = group.servers();
+        ScriptedPeer termRaiser = simulation.addScriptedPeer(TERM_RAISER);
+        for (int i = 0; i < members.size(); i++) {
+            RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                    .setTerm(term)
+                    .setCandidate(members.get((i + 1) % members.size()).text())
+                    .build();
+            termRaiser.send(members.get(i), RaftServiceGrpc.getRequestVoteMethod(), request);
+        }
+    }
+
+    private void proposeNow() {
+        if (simulation.nowMicros() >= schedule.faultsEndMicros()) {
+            return;
+        }
+        // usually only to the leader; sometimes to all servers, because a deposed leader may still accept commands
+        boolean toAll = random.chancePermille(300);
+        Optional<Address> leader = group.monitor().leader();
+        List<Address> unreachable = unreachableServers(leader);
+        countCommitsDuringOutages(unreachable);
+        for (Address member : group.servers()) {
+            if (toAll || leader.isEmpty() || member.equals(leader.get())) {
+                ByteString command = command("c" + ++proposedCommands);
+                propose(member, command, entry -> {
+                    acceptedDuringFaults.add(command);
+                    if (!unreachable.isEmpty()) {
+                        proposedDuringOutage.put(command, new HashSet<>(unreachable));
+                    }
+                });
+            }
+        }
+        long interval = schedule.workload(PROPOSAL_INTERVAL);
+        simulation.after(random.nextLong(interval / 2, interval * 3 / 2 + 1), this::proposeNow);
+    }
+
+    /** The servers that are down, or that the leader cannot reach. */
+    private List<Address> unreachableServers(Optional<Address> leader) {
+        return group.servers().stream()
+                .filter(server -> !simulation.node(server).isUp()
+                        || leader.filter(from -> simulation.isCut(from, server)).isPresent())
+                .toList();
+    }
+
+    /**
+     * Counts the commands that were proposed and applied while the same server was unreachable. Earlier commands do not
+     * count, because this server may have confirmed them just in time.
+     */
+    private void countCommitsDuringOutages(List<Address> unreachable) {
+        proposedDuringOutage.values().forEach(servers -> servers.retainAll(unreachable));
+        proposedDuringOutage.values().removeIf(Set::isEmpty);
+        int before = proposedDuringOutage.size();
+        proposedDuringOutage.keySet().removeIf(proposals::isApplied);
+        commitsDuringOutages += before - proposedDuringOutage.size();
+    }
+
+    private void propose(Address member, ByteString command, Consumer<RaftHarness.ProposedEntry> onAccepted) {
+        proposals.recordProposed(command);
+        simulation.submit(member, RaftHarness.PROPOSE, command, result -> {
+            RaftHarness.decodeProposedEntry(result).ifPresent(entry -> {
+                proposals.recordAccepted(command, entry.index());
+                onAccepted.accept(entry);
+            });
+        });
+    }
+
+    private ByteString command(String name) {
+        int length = (int) schedule.workload(COMMAND_BYTES);
+        StringBuilder text = new StringBuilder(name);
+        while (text.length() < length) {
+            text.append(' ');
+        }
+        return ByteString.copyFromUtf8(text.toString());
+    }
+
+    // ---- after the faults -----------------------------------------------------------------------------------------
+
+    @Override
+    void awaitRecovery() {
+        boolean mustCommit = schedule.workload(MUST_COMMIT) != 0;
+        awaitWhileProgressing(
+                mustCommit ? "some servers have not applied a new command" : "the servers have not agreed on a leader",
+                () -> {
+                    proposals.checkAppliedCommands(); // a wrong index would otherwise be reported as a lack of progress
+                    boolean hasConverged = hasConverged();
+                    if (!hasConverged && mustCommit && !isFinalCommandAccepted()) {
+                        proposeFinalCommand();
+                    }
+                    return hasConverged;
+                });
+    }
+
+    @Override
+    void checkFinalState() {
+        simulation.runUntil(RaftSchedules.MIN_RUN_MICROS); // the monitor keeps checking meanwhile
+        proposals.checkAppliedCommands();
+        if (endsWithFailure()) {
+            group.leader().ifPresent(this::checkFailover);
+        }
+    }
+
+    /**
+     * Stops the leader; the other servers must recover without it. A group that works only with one leader, or only
+     * with all servers, would avoid the situations that the faults should cause.
+     */
+    private void checkFailover(Address leader) {
+        long term = group.monitor().leaderTerm();
+        stopPermanently(leader);
+        awaitWhileProgressing(
+                "they have not elected a leader", () -> group.monitor().leaderTerm() > term);
+        if (schedule.workload(MUST_COMMIT) != 0) {
+            acceptedAfterFaults.clear();
+            awaitWhileProgressing("they have not applied a new command", () -> {
+                if (!isFinalCommandAccepted()) {
+                    proposeFinalCommand();
+                }
+                return isFinalCommandApplied();
+            });
+        }
+    }
+
+    /** Proposes a final command to each server: one that must be committed to show that the group has recovered. */
+    private void proposeFinalCommand() {
+        for (Address member : group.servers()) {
+            ByteString command = command("final" + ++proposedCommands);
+            propose(member, command, entry -> {
+                acceptedAfterFaults.add(command);
+                finalTerm = Math.max(finalTerm, entry.term());
+            });
+        }
+    }
+
+    /** Whether the latest leader has accepted a final command. If so, that command should be committed soon. */
+    private boolean isFinalCommandAccepted() {
+        return !acceptedAfterFaults.isEmpty() && finalTerm >= group.monitor().leaderTerm();
+    }
+
+    private boolean hasConverged() {
+        if (schedule.workload(MUST_COMMIT) == 0) {
+            return group.servers().size() == 1 || (group.leader().isPresent() && isElectionOver());
+        }
+        return isFinalCommandApplied() && group.isCaughtUp();
+    }
+
+    private boolean isFinalCommandApplied() {
+        return acceptedAfterFaults.stream().anyMatch(proposals::isApplied);
+    }
+
+    /** Whether no election has started since the last leader was elected. False in the first 2 s after the faults. */
+    private boolean isElectionOver() {
+        return simulation.nowMicros() > schedule.faultsEndMicros() + 2_000_000
+                && group.monitor().highestTerm() == group.monitor().leaderTerm();
+    }
+
+    @Override
+    public Map<String, Long> coverage() {
+        Map<String, Long> coverage = super.coverage();
+        // no-op entries and final commands do not show that replication works while there are faults
+        long committed =
+                acceptedDuringFaults.stream().filter(proposals::isApplied).count();
+        coverage.put("committed", committed);
+        // a leader that waits for all servers avoids the situations in which an election can lose an entry
+        coverage.put("commitsDuringOutages", commitsDuringOutages);
+        coverage.put("recoveryChecks", (long) group.monitor().recoveryChecks());
+        if (schedule.workload(ENTRIES_PER_COMPACTION) > 0) {
+            // servers that keep their whole log avoid the situations in which a follower needs a snapshot
+            coverage.put("compactedLogs", countLogsSmallerThan(committed * schedule.workload(COMMAND_BYTES)));
+        }
+        return coverage;
+    }
+
+    private long countLogsSmallerThan(long bytes) {
+        return simulation.nodes().stream() // some servers are missing if the first one has failed to boot
+                .filter(server -> RaftHarness.raftBytes(server.currentImage()) < bytes)
+                .count();
+    }
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.campaign;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.node.Address;
+import io.multiraft.raft.RaftOptions;
+import io.multiraft.service.ServiceOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * A run with Raft groups. Clients send commands while there are faults. After all faults have ended, the system must
+ * recover and complete all pending commands.
+ */
+abstract class ReplicatedRun extends ScheduledRun {
+    /** Id of the random stream of clients, see {@link SimRandom#of}. */
+    private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
+
+    /** A run fails if the system makes no progress for this time after all faults have ended. */
+    static final long PROGRESS_TIMEOUT_MICROS = 12_000_000;
+
+    /** A run fails if it has to wait longer than this for a condition, even if there is progress. */
+    private static final long CONVERGENCE_TIMEOUT_MICROS = 120_000_000;
+
+    /** On average, one in this many runs ends with the permanent failure of a server. */
+    private static final int RUNS_PER_FINAL_FAILURE = 8;
+
+    static final long POLL_INTERVAL_MICROS = 100_000;
+
+    private final List<Client> clients = new ArrayList<>();
+    private Optional<Address> stoppedServer = Optional.empty();
+
+    ReplicatedRun(Schedule schedule) {
+        super(schedule);
+    }
+
+    /** The groups of servers that the clients use. */
+    abstract Collection<ReplicaGroup> groups();
+
+    /** Boots all servers. */
+    abstract void bootServers();
+
+    /** Creates the clients, which have not sent any commands yet. */
+    abstract List<Client> createClients();
+
+    /** Creates as many clients as the schedule says. */
+    final List<Client> createClients(IntFunction<Client> newClient) {
+        List<Client> created = new ArrayList<>();
+        for (int number = 1; number <= schedule.workload(CLIENTS); number++) {
+            created.add(newClient.apply(number));
+        }
+        return created;
+    }
+
+    /** Starts the workload that does not come from the clients. Called after they have started. */
+    void startOtherWorkload() {
+        // by default, there is no other workload
+    }
+
+    /** Called after all faults have ended. Waits until the servers are able to complete all commands. */
+    void awaitRecovery() {
+        // by default, it is enough that the clients receive their results
+    }
+
+    /** Checks the final state, after all commands have completed. */
+    abstract void checkFinalState();
+
+    @Override
+    final void runAndCheck() {
+        bootServers();
+        clients.addAll(createClients());
+        simulation
+                .faults()
+                .defineSelector(
+                        FaultGenerator.CLIENTS,
+                        () -> clients.stream().map(client -> client.address).toList());
+        simulation
+                .faults()
+                .defineSelector(
+                        FaultGenerator.FOLLOWERS,
+                        () -> groups().stream()
+                                .flatMap(group -> group.followers().stream())
+                                .toList());
+        simulation.faults().plan(schedule);
+        clients.forEach(Client::scheduleNextCommand);
+        startOtherWorkload();
+        simulation.runUntil(schedule.faultsEndMicros());
+        awaitRecovery();
+        awaitWhileProgressing(
+                "a client is still waiting for a result",
+                () -> clients.stream().noneMatch(client -> client.hasPendingCommand));
+        checkFinalState();
+    }
+
+    final RaftOptions raftOptions() {
+        return RaftOptions.DEFAULT
+                .withHeartbeatInterval(Duration.ofMillis(schedule.workload(RaftRun.HEARTBEAT_MILLIS)))
+                .withMaxPayloadBytes((int) schedule.workload(RaftRun.PAYLOAD_BYTES));
+    }
+
+    final ServiceOptions serviceOptions() {
+        return ServiceOptions.DEFAULT.withRaft(raftOptions()).withCompactAfterBytes(schedule.workload(COMPACT_BYTES));
+    }
+
+    /** A client that sends one command after the other until all faults have ended. */
+    abstract class Client {
+        final int number;
+        final Address address;
+        final SimRandom random;
+        boolean hasPendingCommand;
+
+        Client(int number) {
+            this.number = number;
+            this.address = new Address("c" + number);
+            this.random = SimRandom.of(schedule.seed(), CLIENT_RANDOM_STREAM, number);
+        }
+
+        /** Sends a random command; {@code onComplete} is called when the client has its result. */
+        abstract void executeNext(Runnable onComplete);
+
+        private void scheduleNextCommand() {
+            simulation.after(random.nextLong(schedule.workload(THINK_TIME) * 2), () -> {
+                if (simulation.nowMicros() < schedule.faultsEndMicros()) {
+                    hasPendingCommand = true;
+                    executeNext(() -> {
+                        hasPendingCommand = false;
+                        scheduleNextCommand();
+                    });
+                }
+            });
+        }
+    }
+
+    /** All clients that send commands while there are faults. */
+    final List<Client> clients() {
+        return clients;
+    }
+
+    // ---- after the faults -----------------------------------------------------------------------------------------
+
+    /** Whether a server fails at the end of this run, and the others must continue without it. */
+    final boolean endsWithFailure() {
+        return schedule.nodes() >= 3 && schedule.seed() % RUNS_PER_FINAL_FAILURE == 0;
+    }
+
+    /** Stops a server for the rest of the run. */
+    final void stopPermanently(Address server) {
+        simulation.powerOff(simulation.node(server), 0);
+        stoppedServer = Optional.of(server);
+    }
+
+    /** Waits until all servers have applied all committed entries of their group. */
+    final void awaitAllApplied() {
+        awaitWhileProgressing(
+                "a server has not applied all committed entries",
+                () -> groups().stream().allMatch(ReplicaGroup::isCaughtUp));
+    }
+
+    /**
+     * Waits until {@code condition} holds.
+     *
+     * @param problem a clause that says what is wrong as long as the condition does not hold
+     * @throws Violation if the system stops making progress before that, or if it takes too long
+     */
+    final void awaitWhileProgressing(String problem, BooleanSupplier condition) {
+        long start = simulation.nowMicros();
+        long lastProgressAt = start;
+        long highestProgress = -1;
+        while (!condition.getAsBoolean()) {
+            long newProgress = progress();
+            long now = simulation.nowMicros();
+            if (newProgress > highestProgress) {
+                highestProgress = newProgress;
+                lastProgressAt = now;
+            }
+            if (now - lastProgressAt > PROGRESS_TIMEOUT_MICROS || now - start > CONVERGENCE_TIMEOUT_MICROS) {
+                throw stallViolation(describeEndOfFaults() + ", but " + problem + ".");
+            }
+            simulation.runUntil(now + POLL_INTERVAL_MICROS);
+        }
+    }
+
+    /** The beginning of a sentence about what is wrong after the faults. */
+    final String describeEndOfFaults() {
+        return stoppedServer
+                .map(server -> "The test has stopped " + server + ". All other servers can reach each other")
+                .orElse(String.format(
+                        Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6));
+    }
+
+    /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */
+    long progress() {
+        return groups().stream().mapToLong(ReplicaGroup::progress).sum();
+    }
+
+    /** Creates the violation for a system that makes no progress, or not enough; {@code problem} is a sentence. */
+    Violation stallViolation(String problem) {
+        StringBuilder facts = new StringBuilder(problem);
+        groups().forEach(group -> facts.append(' ').append(group.describe()));
+        Stream<Address> servers = groups().stream().flatMap(group -> group.servers().stream());
+        Stream<Address> waitingClients =
+                clients.stream().filter(client -> client.hasPendingCommand).map(client -> client.address);
+        facts.append(' ')
+                .append(simulation.describeActivity(
+                        Stream.concat(servers, waitingClients).toList()));
+        return new Violation(Property.LIVENESS, facts.toString());
+    }
+
+    @Override
+    public Map<String, Long> coverage() {
+        Map<String, Long> coverage = super.coverage();
+        for (ReplicaGroup group : groups()) {
+            coverage.merge("leaders", (long) group.monitor().countTermsWithLeader(), Long::sum);
+            coverage.merge("snapshots", (long) group.monitor().snapshotsInstalled(), Long::sum);
+        }
+        return coverage;
+    }
+}

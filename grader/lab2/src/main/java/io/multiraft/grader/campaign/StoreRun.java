@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.campaign;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.sim.Schedule;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A run of a key-value store, sharded or not. At its end, no acknowledged write may be lost, and the whole history must
+ * be linearizable. Clients write values that contain a <em>token</em>, a text that no other write contains.
+ */
+abstract class StoreRun extends ReplicatedRun {
+
+    /** Workload parameter: how many of the clients are {@link GraderClient}s. The others run the client under test. */
+    public static final String GRADER_CLIENTS = "wireClients";
+
+    /** Workload parameter: how many of 1,000 commands are reads. */
+    public static final String READ_PERMILLE = "readPermille";
+
+    /** Workload parameter: minimum length of the values that are put. */
+    public static final String VALUE_BYTES = "valueBytes";
+
+    /** Prefix of the tokens that Puts write. It distinguishes them from the tokens of Appends. */
+    static final String PUT_PREFIX = "p";
+
+    final KvHistoryChecker history = new KvHistoryChecker();
+    private final List<String> keys;
+    private final int appendOnlyKeyCount;
+
+    /** Sends commands after all faults have ended; null until the first of these commands. */
+    private RandomClient finalClient;
+
+    private long completedByClientsUnderTest;
+
+    /**
+     * Creates a run without starting it.
+     *
+     * @param keys the keys that the clients use. The append-only keys, which begin with {@link
+     *     KvHistoryChecker#TOKEN_KEY_PREFIX}, come first
+     */
+    StoreRun(Schedule schedule, List<String> keys) {
+        super(schedule);
+        this.keys = keys;
+        this.appendOnlyKeyCount = (int) keys.stream()
+                .filter(key -> key.startsWith(KvHistoryChecker.TOKEN_KEY_PREFIX))
+                .count();
+    }
+
+    /** Adds a client that belongs to the grader. */
+    abstract KvCaller addGraderClient(Address address, long clientId);
+
+    /** Adds a client under test. */
+    abstract KvCaller addClientUnderTest(Address address);
+
+    /**
+     * Called before a value that contains {@code token} is written to {@code key}. No other write contains this token.
+     */
+    void beforeTokenIsWritten(String token, ByteString key) {
+        // only of interest if buckets move
+    }
+
+    /** Checks what the servers store, after all keys have been read. */
+    void checkStorage() {
+        // only of interest if buckets move
+    }
+
+    @Override
+    final List<Client> createClients() {
+        return createClients(number -> new RandomClient(number, number <= schedule.workload(GRADER_CLIENTS)));
+    }
+
+    /** A client that sends random commands. */
+    private final class RandomClient extends Client {
+        private final KvCaller caller;
+        private final boolean isGraderClient;
+        private long lastTokenNumber;
+        private Optional<KvResult> lastResult = Optional.empty();
+
+        RandomClient(int number, boolean isGraderClient) {
+            super(number);
+            this.isGraderClient = isGraderClient;
+            this.caller = isGraderClient ? addGraderClient(address, graderClientId()) : addClientUnderTest(address);
+        }
+
+        /** Some IDs have the same lower 32 bits, others are negative. */
+        private long graderClientId() {
+            return random.chancePermille(500) ? (((long) number) << 32) + 7 : -number;
+        }
+
+        @Override
+        void executeNext(Runnable onComplete) {
+            execute(nextCommand(), onComplete);
+        }
+
+        void execute(KvCommand command, Runnable onComplete) {
+            lastResult = Optional.empty();
+            int operation = history.recordCall(number, command, simulation.nowMicros());
+            caller.execute(command, result -> {
+                lastResult = Optional.of(result);
+                history.recordReturn(operation, result, simulation.nowMicros());
+                completedByClientsUnderTest += isGraderClient || result instanceof KvResult.GaveUp ? 0 : 1;
+                onComplete.run();
+            });
+        }
+
+        private KvCommand nextCommand() {
+            boolean usesAppendOnlyKey = random.chancePermille(600);
+            String key = keys.get(
+                    usesAppendOnlyKey
+                            ? random.nextInt(appendOnlyKeyCount)
+                            : appendOnlyKeyCount + random.nextInt(keys.size() - appendOnlyKeyCount));
+            if (random.chancePermille((int) schedule.workload(READ_PERMILLE))) {
+                return KvCommands.command(Operation.GET, key, "");
+            } else if (usesAppendOnlyKey || random.chancePermille(200)) {
+                return writeCommand(
+                        Operation.APPEND, key, KvHistoryChecker.tokenWithSemicolon(number, ++lastTokenNumber), "");
+            } else if (random.chancePermille(200)) {
+                return KvCommands.command(Operation.DELETE, key, "");
+            }
+            String padding = " ".repeat((int) schedule.workload(VALUE_BYTES));
+            return writeCommand(
+                    Operation.PUT,
+                    key,
+                    PUT_PREFIX + KvHistoryChecker.tokenWithSemicolon(number, ++lastTokenNumber),
+                    padding);
+        }
+    }
+
+    /** Creates a command that writes {@code token}, which must be unique, followed by {@code padding}. */
+    final KvCommand writeCommand(Operation operation, String key, String token, String padding) {
+        KvCommand command = KvCommands.command(operation, key, token + padding);
+        beforeTokenIsWritten(token, command.getKey());
+        return command;
+    }
+
+    // ---- after the faults -----------------------------------------------------------------------------------------
+
+    /** Executes a command with an additional client of the grader, after all faults have ended. */
+    final KvResult executeAndWait(KvCommand command) {
+        if (finalClient == null) {
+            finalClient = new RandomClient(clients().size() + 1, true);
+        }
+        finalClient.execute(command, () -> {});
+        awaitWhileProgressing(
+                "a " + command.getOperation() + " of the key \""
+                        + command.getKey().toStringUtf8() + "\" has no result",
+                () -> finalClient.lastResult.isPresent());
+        return finalClient.lastResult.get();
+    }
+
+    @Override
+    void checkFinalState() {
+        readAllKeys();
+        checkStorage();
+        awaitAllApplied();
+        history.checkLinearizable();
+    }
+
+    /** Adds a read of each key to the history, and checks that no append is lost. */
+    final void readAllKeys() {
+        for (String key : keys) {
+            executeAndWait(KvCommands.command(Operation.GET, key, ""));
+            if (key.startsWith(KvHistoryChecker.TOKEN_KEY_PREFIX)) {
+                history.checkNoAppendIsLost(key, history.lastReadValue());
+            }
+        }
+    }
+
+    @Override
+    public Map<String, Long> coverage() {
+        Map<String, Long> coverage = super.coverage();
+        coverage.put("operations", history.operationCount());
+        coverage.put("answered", history.completedCount());
+        // a client that always gives up can never violate a property
+        coverage.put("completedByYourClient", completedByClientsUnderTest);
+        return coverage;
+    }
+}

@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvClientFactory;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.node.Node;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * A run of a model-based test: a random sequence of events between the client under test, {@code c1}, and scripted
+ * servers. A server may reply late or never. Its leader hint may point to any server. After the last step, each group
+ * has a leader, and all servers reply.
+ */
+public final class ClientModelTest extends ModelBasedTest<ClientStep> {
+    /** One millisecond. All times are in microseconds. */
+    private static final long MILLI = 1_000;
+
+    private static final Address CLIENT = new Address("c1");
+    private static final String EXECUTE = "execute";
+    private static final int[] GROUP_SIZES = {3, 3, 5, 2, 1};
+
+    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
+    private static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
+
+    /** Some runs use different timeouts, to catch clients that hard-code them. */
+    private static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
+            new KvClientOptions(Duration.ofMillis(100), Duration.ofMillis(60), Duration.ofSeconds(2));
+
+    private final KvClientOptions options;
+    private final Simulation simulation;
+    private final ScriptedCluster cluster;
+    private final ClientJudge judge;
+    private final List<ScriptedPeer> peers = new ArrayList<>();
+    private final List<Message> requests = new ArrayList<>();
+    private final List<ClientCommand> commands = new ArrayList<>();
+
+    /** Commands whose results must still be judged. */
+    private final List<ClientCommand> completed = new ArrayList<>();
+
+    private KvClient client;
+    private int valueCounter;
+
+    private ClientModelTest(KvClientOptions options, Simulation simulation, ScriptedCluster cluster) {
+        this.options = options;
+        this.simulation = simulation;
+        this.cluster = cluster;
+        this.judge = new ClientJudge(simulation, cluster, options);
+    }
+
+    /** Generates random steps from {@code seed} to test a client of lab 2. */
+    public static RandomSteps<?> random(KvClientFactory factory, long seed) {
+        int size = GROUP_SIZES[SimRandom.of(seed, 0x434C4E54).nextInt(GROUP_SIZES.length)];
+        List<Address> servers =
+                IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList();
+        return random(ClientStepGenerator.KINDS, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
+    }
+
+    static RandomSteps<?> random(
+            List<ClientStepGenerator.Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        return new RandomSteps<>(ClientStepGenerator.drawSteps(kinds, seed), () -> {
+            Simulation simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
+            boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
+            return new ClientModelTest(
+                    isUsual ? USUAL_OPTIONS : SHORT_TIMEOUT_OPTIONS, simulation, newCluster.apply(simulation));
+        });
+    }
+
+    @Override
+    public Optional<Simulation> simulation() {
+        return Optional.of(simulation);
+    }
+
+    @Override
+    public void execute(List<ClientStep> steps) {
+        simulation.addObserver(judge);
+        simulation.addObserver(new RequestCollector());
+        cluster.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
+        simulation.addNode(CLIENT, ignored -> new ClientNode());
+        steps.forEach(this::execute);
+        recoverAndCheckLiveness();
+    }
+
+    /** Keeps all requests, so that the servers can reply to them at any later time. */
+    private final class RequestCollector implements Observer {
+        @Override
+        public void onSend(Message message) {
+            if (!message.isReply()) {
+                requests.add(message);
+                record("c1 sends " + commandNameOf(message) + " to " + message.to() + ".");
+            }
+        }
+    }
+
+    private String commandNameOf(Message request) {
+        return commands.stream()
+                .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
+                .findFirst()
+                .map(ClientCommand::name)
+                .orElse("a request");
+    }
+
+    /** Hosts the client under test and submits commands to it, sometimes from the previous command's callback. */
+    private final class ClientNode implements Node {
+        private NodeContext context;
+
+        @Override
+        public void start(NodeContext nodeContext, Services services) {
+            context = nodeContext;
+            client = cluster.newClient(options);
+            client.start(nodeContext, services);
+            services.handleTask(EXECUTE, (followUps, reply) -> {
+                execute(followUps.byteAt(0));
+                reply.send(ByteString.EMPTY);
+            });
+        }
+
+        private void execute(int followUps) {
+            ClientCommand command = newCommand(followUps, context.nowMicros());
+            judge.submitted(command);
+            client.execute(command.command(), result -> {
+                command.complete(result, context.nowMicros());
+                record("c1 reports the result of " + command.name() + ": " + ResultText.of(result) + ".");
+                judge.completed(command, result);
+                completed.add(command);
+                if (followUps > 0) {
+                    execute(followUps - 1);
+                }
+            });
+        }
+    }
+
+    private ClientCommand newCommand(int followUps, long nowMicros) {
+        List<Operation> operations = List.of(Operation.APPEND, Operation.GET, Operation.DELETE);
+        String number = Integer.toString(commands.size() + 1);
+        KvCommand command = KvCommand.newBuilder()
+                .setOperation(new Pick(commands.size()).from(operations))
+                .setKey(ByteString.copyFromUtf8("k" + number))
+                .build();
+        String name = "command " + number + " (" + command.getOperation() + ")";
+        ClientCommand created = new ClientCommand(name, command, followUps, nowMicros);
+        commands.add(created);
+        record("c1 gets " + name + (followUps == 0 ? "." : ". Its result callback will submit another command."));
+        return created;
+    }
+
+    // ==== Steps ======================================================================================================
+
+    private void execute(ClientStep step) {
+        if (step instanceof ClientStep.Execute command) {
+            submit(command.followUps());
+        } else if (step instanceof ClientStep.Reply reply) {
+            reply(reply);
+        } else if (step instanceof ClientStep.Wait wait) {
+            advanceAndCheck(wait.millis() * MILLI);
+        } else {
+            cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
+        }
+    }
+
+    private void submit(int followUps) {
+        simulation.submit(CLIENT, EXECUTE, ByteString.copyFrom(new byte[] {(byte) followUps}), ignored -> {});
+        advanceAndCheck(MILLI);
+    }
+
+    private void advanceAndCheck(long micros) {
+        simulation.runUntil(simulation.nowMicros() + micros);
+        judge.checkProgress();
+        completed.forEach(judge::judgeResult);
+        completed.clear();
+    }
+
+    private void reply(ClientStep.Reply step) {
+        if (!requests.isEmpty()) {
+            Message request =
+                    step.request().orElse(new Pick(requests.size() - 1)).removeFrom(requests);
+            KvReply reply = newReply(request, step);
+            long now = simulation.nowMicros();
+            reply(request, reply);
+            if (!reply.getLeaderHint().isEmpty() && step.redirectsBack()) {
+                redirectBackAndForth(request, now);
+            }
+        }
+    }
+
+    /** Redirects the client to the server that it came from, up to three times, as long as it retries immediately. */
+    private void redirectBackAndForth(Message rejected, long since) {
+        Message previous = rejected;
+        for (int i = 0; i < 3 && !requests.isEmpty(); i++) {
+            Message latest = requests.get(requests.size() - 1);
+            if (latest.sentMicros() < since || !commandNameOf(latest).equals(commandNameOf(rejected))) {
+                return;
+            }
+            requests.remove(latest);
+            reply(latest, notLeader(previous.to().text()));
+            previous = latest;
+        }
+    }
+
+    private void reply(Message request, KvReply reply) {
+        record(request.to() + " replies " + describe(reply) + " to " + commandNameOf(request) + ", which c1 sent "
+                + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms ago.");
+        peer(request.to().text()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
+        advanceAndCheck(2 * MILLI);
+    }
+
+    private ScriptedPeer peer(String server) {
+        return peers.stream()
+                .filter(peer -> peer.address().text().equals(server))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String describe(KvReply reply) {
+        return reply.getError()
+                + (reply.getValue().isEmpty()
+                        ? ""
+                        : " with the value " + reply.getValue().toStringUtf8())
+                + (reply.getLeaderHint().isEmpty() ? "" : " with " + reply.getLeaderHint() + " as the leader");
+    }
+
+    private KvReply newReply(Message request, ClientStep.Reply step) {
+        String server = request.to().text();
+        String hint = switch (step.hint()) {
+            case NOBODY -> "";
+            case MEMBER -> step.hintedMember().from(cluster.groupOf(server).servers());
+            case ITSELF -> server;
+        };
+        KvReply.Builder reply = KvReply.newBuilder().setError(step.error());
+        return switch (step.error()) {
+            case OK -> hasReachedOwner(request) ? ok() : wrongGroup();
+            case TOO_LARGE -> reply.setLimitBytes(++valueCounter).build();
+            case NOT_LEADER -> notLeader(hint);
+            default -> reply.build();
+        };
+    }
+
+    /**
+     * Whether the request has reached the right group. A request of lab 4 can be parsed as a {@code KvRequest},
+     * because its first fields are the same.
+     */
+    private boolean hasReachedOwner(Message request) {
+        return cluster.isResponsible(
+                cluster.groupOf(request.to().text()),
+                request.parse(KvRequest.parser()).getCommand());
+    }
+
+    private static KvReply wrongGroup() {
+        return KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build();
+    }
+
+    /** A successful reply. The value is usually unique, and sometimes empty. */
+    private KvReply ok() {
+        valueCounter++;
+        String unique = "v" + valueCounter;
+        return KvReply.newBuilder()
+                .setValue(ByteString.copyFromUtf8(new Pick(valueCounter).from(List.of("", unique, unique, unique))))
+                .build();
+    }
+
+    private static KvReply notLeader(String hint) {
+        return KvReply.newBuilder()
+                .setError(ErrorCode.NOT_LEADER)
+                .setLeaderHint(hint)
+                .build();
+    }
+
+    // ==== After the last step ========================================================================================
+
+    /** Ends all faults. All pending commands and one new command must complete. Then the client must stop sending. */
+    private void recoverAndCheckLiveness() {
+        if (cluster.areConfigServersDown()) {
+            record("The config servers have been down, and now run again.");
+        }
+        cluster.recover();
+        record("From now on, the last server of each group is the leader, and all servers reply.");
+        requests.clear();
+        replyUntilDone();
+        submit(0);
+        replyUntilDone();
+        ClientCommand last = commands.get(commands.size() - 1);
+        if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {
+            throw new Violation(
+                    Property.LIVENESS,
+                    "c1 gives up " + last.name() + " (" + gaveUp.reason() + "), although all servers reply");
+        }
+        advanceAndCheck(options.deadline().toNanos() / 1_000 + 100 * MILLI);
+    }
+
+    private void replyUntilDone() {
+        while (judge.pendingCommand().isPresent()) {
+            advanceAndCheck(2 * MILLI);
+            List<Message> arrived = List.copyOf(requests);
+            requests.clear();
+            for (Message request : arrived) {
+                reply(request, correctReply(request));
+            }
+        }
+    }
+
+    private KvReply correctReply(Message request) {
+        List<String> servers = cluster.groupOf(request.to().text()).servers();
+        String leader = servers.get(servers.size() - 1);
+        if (!request.to().text().equals(leader)) {
+            return notLeader(leader);
+        }
+        return hasReachedOwner(request) ? ok() : wrongGroup();
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests;
+
+import io.multiraft.grader.campaign.ShardProfile;
+import io.multiraft.grader.campaign.ShardRun;
+import io.multiraft.grader.campaign.ShardSchedules;
+import io.multiraft.grader.campaign.SimulatedShardSystem;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.LostBucketScenario;
+import io.multiraft.grader.spec.ShardModelTest;
+import io.multiraft.grader.spec.ShardTestProfile;
+import io.multiraft.shard.ShardOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+
+/** One run of a graded test of lab 4. */
+public final class ShardTrial extends Trial {
+    /** Id of the random stream of this class, see {@link SimRandom#of}. */
+    private static final long RANDOM_STREAM = 0x4C55434B;
+
+    private static final Map<ShardProfile, ShardSchedules> SCHEDULES = new ConcurrentHashMap<>();
+
+    private final SimRandom random;
+
+    ShardTrial(Context context) {
+        super(context);
+        random = SimRandom.of(seed(), RANDOM_STREAM);
+    }
+
+    /** Groups 1 to {@code groups} with three servers each, and ten buckets. No group has joined yet. */
+    public ShardCluster cluster(int groups) {
+        return cluster(LongStream.rangeClosed(1, groups).boxed().toList(), 10, ShardOptions.DEFAULT);
+    }
+
+    /** Groups of three servers each. No group has joined yet. */
+    public ShardCluster cluster(List<Long> gids, int nBuckets, ShardOptions options) {
+        return new ShardCluster(
+                newSimulation(NetworkModel.RELIABLE),
+                implementations(),
+                new SimulatedShardSystem.Topology(3, gids, 3, nBuckets),
+                options);
+    }
+
+    /** A random number generator for the test, seeded with the seed of the run. */
+    public SimRandom random() {
+        return random;
+    }
+
+    /** Runs a random fault schedule with the faults and workload of {@code profile}. */
+    public void runRandomSchedule(ShardProfile profile) {
+        followSchedule(
+                SCHEDULES.computeIfAbsent(profile, ShardSchedules::new)::scheduleFor,
+                schedule -> new ShardRun(schedule, implementations()));
+    }
+
+    /**
+     * Tests a group with a random sequence of requests, replies and other events, which come from scripted clients,
+     * config servers and other groups. If the test fails, the report describes a shorter sequence that fails in the
+     * same way.
+     */
+    public void runRandomEvents(ShardTestProfile profile) {
+        execute(ShardModelTest.random(profile, implementations(), seed()));
+    }
+
+    /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
+    public void runRandomClientSteps() {
+        execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
+    }
+
+    /**
+     * A group loses a bucket after its leader has accepted a command for a key in this bucket. Checks that the group
+     * rejects the command.
+     */
+    public void checkCommandAfterLossOfItsBucket() {
+        LostBucketScenario scenario = new LostBucketScenario(implementations(), seed());
+        addSimulation(scenario.simulation());
+        scenario.execute();
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.options;
+
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.text.Names;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** The option that chooses the implementation of all layers. Subclasses add options for single layers. */
+public abstract class LayerOptions {
+    static final String PARAMETER_LABEL = "IMPL";
+    private static final String MINE = "mine";
+    private static final List<String> KEYWORDS = List.of(MINE, "reference");
+
+    @Option(
+            names = "--impl",
+            paramLabel = PARAMETER_LABEL,
+            description = "Implementation to run: mine (your code), reference, or the folder of another repository."
+                    + " Default: mine. Commands that start servers or clients use the reference instead of"
+                    + " unfinished labs.")
+    private String implementation;
+
+    /**
+     * Adds the value of each per-layer option under the label of its layer. The value is null if the option was not
+     * given.
+     */
+    abstract void addLayerOverrides(Map<String, String> implementationByLabel);
+
+    /** Whether an implementation was requested, at least for one layer. */
+    public final boolean isSpecified() {
+        Map<String, String> implementationByLabel = new HashMap<>();
+        addLayerOverrides(implementationByLabel);
+        return implementation != null || implementationByLabel.values().stream().anyMatch(Objects::nonNull);
+    }
+
+    /** The requested implementations. */
+    public final ImplementationChoice choice() {
+        Map<String, String> implementationByLabel = new HashMap<>();
+        addLayerOverrides(implementationByLabel);
+        ImplementationChoice choice = ImplementationChoice.all(implementation == null ? MINE : checked(implementation));
+        for (Layer layer : Layer.values()) {
+            String chosen = implementationByLabel.get(layer.label());
+            choice = chosen == null ? choice : choice.with(layer, checked(chosen));
+        }
+        return choice;
+    }
+
+    private static String checked(String implementation) {
+        if (KEYWORDS.contains(implementation) || Files.isDirectory(Path.of(implementation))) {
+            return implementation;
+        }
+        throw new IllegalArgumentException(
+                "there is no implementation " + implementation + Names.suggestion(implementation, KEYWORDS.stream())
+                        + "; use mine, reference, or the folder of another repository");
+    }
+
+    /**
+     * The implementations to run outside of the simulation. Without {@code --impl}, the reference replaces layers that
+     * are not finished. {@code onNotice} receives one line for each lab with a replaced layer.
+     */
+    public final ImplementationChoice runnableChoice(List<Layer> layers, Consumer<String> onNotice) {
+        return implementation == null
+                ? new LayerCompiler(LabHome.path()).replaceUnfinishedLayers(choice(), layers, onNotice)
+                : choice();
+    }
+
+    /** Compiles and loads the {@link #runnableChoice}. */
+    public final Implementations loadRunnable(List<Layer> layers, Consumer<String> onNotice) {
+        return new Implementations(new LayerCompiler(LabHome.path()).compile(runnableChoice(layers, onNotice), layers));
+    }
+}

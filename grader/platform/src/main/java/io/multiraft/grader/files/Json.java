@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.files;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/** Reads and writes JSON, in the same way everywhere in the grader. */
+public final class Json {
+    private static final ObjectMapper LINE = new ObjectMapper();
+    private static final ObjectMapper PRETTY = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+    private Json() {}
+
+    /** {@code value} as JSON in a single line. */
+    public static String toSingleLine(Object value) {
+        try {
+            return LINE.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public static <T> T parse(String text, Class<T> type) {
+        try {
+            return LINE.readValue(text, type);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** {@code value} as indented JSON. */
+    public static String toIndentedText(Object value) {
+        try {
+            return PRETTY.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes {@code value} as indented JSON. Creates the folder if it does not exist. */
+    public static void write(Path file, Object value) {
+        FileAccess.write(file, toIndentedText(value) + "\n");
+    }
+
+    /**
+     * Reads a file.
+     *
+     * @throws UncheckedIOException if the file cannot be read or its content is not a {@code type} in JSON
+     */
+    public static <T> T read(Path file, Class<T> type) {
+        return parse(TextFile.decode(FileAccess.readBytes(file)).text(), type);
+    }
+}

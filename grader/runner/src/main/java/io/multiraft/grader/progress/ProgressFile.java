@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.progress;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.run.TestCase;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The file {@code .lab/progress.json}: the last result of each test of the student's own code, the current step, the
+ * last failure, and the last hint.
+ */
+public final class ProgressFile {
+    private static final String OWN_CODE = "mine";
+
+    /** The last result of a test; {@code sources} is a hash of the code that was tested. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record StoredResult(Status status, long points, Property property, String message, String sources) {}
+
+    /** How many levels of a hint the student has already seen. */
+    record SeenHint(String hint, int levels) {}
+
+    /** All fields but {@code results} are null as long as there is nothing to store. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Content(String currentStep, Map<String, StoredResult> results, LastFailure failure, SeenHint seenHint) {
+        static final Content EMPTY = new Content(null, Map.of(), null, null);
+    }
+
+    private final Path file;
+    private final Map<String, String> sourceHashByLab;
+    private Content content;
+
+    /** Reads the file of the repository {@code home}, and computes the hashes of the student's present code. */
+    public ProgressFile(Path home) {
+        this.file = home.resolve(".lab/progress.json");
+        this.content = read(file);
+        this.sourceHashByLab = LabStep.ALL.stream()
+                .map(LabStep::lab)
+                .distinct()
+                .collect(Collectors.toMap(lab -> lab, lab -> sourceHash(home, lab)));
+    }
+
+    private static Content read(Path file) {
+        if (!Files.exists(file)) {
+            return Content.EMPTY;
+        }
+        try {
+            return Json.read(file, Content.class);
+        } catch (UncheckedIOException e) {
+            return Content.EMPTY; // the file was damaged or written by another version; the next grading replaces it
+        }
+    }
+
+    /** A hash of the student's code that the tests of {@code lab} use; empty if there is none. */
+    public static String sourceHash(Path home, String lab) {
+        try {
+            return Layer.usedBy(lab).stream()
+                    .map(layer -> SourceTree.of(home, OWN_CODE, layer))
+                    .distinct()
+                    .map(SourceTree::hash)
+                    .collect(Collectors.joining("-"));
+        } catch (ImplementationException e) {
+            return "";
+        }
+    }
+
+    /**
+     * Stores the result of each test of a grading that began after this object was created. Results of code that the
+     * student has not written are ignored.
+     */
+    public void recordResults(GradeReport report) {
+        content = read(file); // other commands may have changed it since the grading began
+        Map<String, StoredResult> results = new TreeMap<>(content.results());
+        String currentStep = content.currentStep();
+        for (GradeReport.Lab lab : report.labs()) {
+            if (isOwnCode(lab)) {
+                lab.steps()
+                        .forEach(step -> step.tests()
+                                .forEach(test ->
+                                        results.put(test.name(), stored(test, sourceHashByLab.get(lab.lab())))));
+                currentStep = firstIncomplete(lab.steps())
+                        .orElse(lab.steps().get(lab.steps().size() - 1))
+                        .step();
+            }
+        }
+        write(new Content(currentStep, results, content.failure(), content.seenHint()));
+    }
+
+    /** Stores the failure to fix first, together with the {@code implementation} that was tested. */
+    public void recordFailure(GradeReport report, ImplementationChoice implementation) {
+        content = read(file);
+        LastFailure failure = failureAfter(report, implementation);
+        write(new Content(content.currentStep(), content.results(), failure, content.seenHint()));
+    }
+
+    private static Optional<GradeReport.Step> firstIncomplete(List<GradeReport.Step> steps) {
+        return steps.stream().filter(step -> step.status() != Status.PASSED).findFirst();
+    }
+
+    private static StoredResult stored(GradeReport.Test test, String sources) {
+        GradeReport.Failure failure = test.failure();
+        return new StoredResult(
+                test.status(),
+                test.earned(),
+                failure == null ? null : failure.property(),
+                failure == null ? null : failure.message(),
+                sources);
+    }
+
+    /**
+     * Whether the tested layers of the lab itself are the student's own. The layers of earlier labs may be the
+     * reference.
+     */
+    private static boolean isOwnCode(GradeReport.Lab lab) {
+        return Layer.usedBy(lab.lab()).stream()
+                .filter(layer -> layer.belongsTo(lab.lab()))
+                .allMatch(layer -> OWN_CODE.equals(lab.layers().get(layer.label())));
+    }
+
+    /**
+     * The failure in {@code report} to fix first. If the report has none, returns the previously stored failure, or
+     * null if the test of that failure was run again.
+     */
+    private LastFailure failureAfter(GradeReport report, ImplementationChoice implementation) {
+        LastFailure previous = content.failure();
+        boolean isTestedAgain = previous != null
+                && report.labs().stream()
+                        .flatMap(lab -> lab.steps().stream())
+                        .flatMap(step -> step.tests().stream())
+                        .anyMatch(test -> test.name().equals(previous.test()));
+        return PrimaryFailure.of(report)
+                .map(test -> new LastFailure(
+                        test.step(),
+                        test.name(),
+                        test.title(),
+                        test.failure().property(),
+                        test.failure().message(),
+                        test.seed(),
+                        test.failure().schedule(),
+                        test.failure().replay() != null,
+                        implementation))
+                .orElse(isTestedAgain ? null : previous);
+    }
+
+    private void write(Content newContent) {
+        content = newContent;
+        Path temporary =
+                file.resolveSibling("progress-" + ProcessHandle.current().pid() + ".json");
+        Json.write(temporary, newContent);
+        try {
+            FileAccess.move(temporary, file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The failure to fix first; empty if there is none. */
+    public Optional<LastFailure> lastFailure() {
+        return Optional.ofNullable(content.failure());
+    }
+
+    /** The property that {@code test} violated when it was run the last time; empty if there was none. */
+    public Optional<Property> violatedProperty(String test) {
+        return Optional.ofNullable(content.results().get(test)).map(StoredResult::property);
+    }
+
+    /** Why {@code test} did not pass when it was run the last time; null if it passed or was never run. */
+    public String failureMessage(String test) {
+        return Optional.ofNullable(content.results().get(test))
+                .map(StoredResult::message)
+                .orElse(null);
+    }
+
+    /** The last results of all steps; {@code tests} are all graded tests. */
+    public List<StepProgress> steps(Collection<TestCase> tests) {
+        return LabStep.ALL.stream()
+                .map(step -> progress(
+                        step,
+                        tests.stream()
+                                .filter(test -> test.step().equals(step.name()))
+                                .toList()))
+                .filter(step -> step.tests() > 0) // a repository may contain only the first labs
+                .toList();
+    }
+
+    private StepProgress progress(LabStep step, List<TestCase> tests) {
+        List<StoredResult> results = tests.stream()
+                .map(test -> content.results().get(test.name()))
+                .filter(result -> result != null)
+                .toList();
+        long passed = results.stream()
+                .filter(result -> result.status() == Status.PASSED)
+                .count();
+        return new StepProgress(
+                step.name(),
+                step.title(),
+                results.stream().mapToLong(StoredResult::points).sum(),
+                tests.stream().mapToLong(TestCase::points).sum(),
+                results.size() < tests.size() && passed == results.size()
+                        ? Status.NOT_STARTED
+                        : Status.worst(
+                                results.stream().map(StoredResult::status).toList()),
+                passed,
+                tests.size(),
+                results.stream().anyMatch(result -> !result.sources().equals(sourceHashByLab.get(step.lab()))));
+    }
+
+    /**
+     * The step that the student is working on: the first incomplete step at or after the step that the last grading
+     * reached. If there is none, returns the first incomplete step overall; empty if all steps are complete.
+     */
+    public Optional<StepProgress> currentStep(Collection<TestCase> tests) {
+        List<StepProgress> steps = steps(tests);
+        int start = steps.stream().map(StepProgress::step).toList().indexOf(content.currentStep());
+        return steps.stream()
+                .skip(Math.max(0, start))
+                .filter(step -> !step.isComplete())
+                .findFirst()
+                .or(() -> steps.stream().filter(step -> !step.isComplete()).findFirst());
+    }
+
+    /**
+     * Returns how many of the {@code levels} of {@code hint} to show now, and stores this number. It is one more than
+     * the last time, up to {@code levels}, or 1 if the student last asked for a different hint.
+     */
+    public int advanceHint(String hint, int levels) {
+        SeenHint seen = content.seenHint();
+        int next = seen != null && seen.hint().equals(hint) ? Math.min(levels, seen.levels() + 1) : 1;
+        write(new Content(content.currentStep(), content.results(), content.failure(), new SeenHint(hint, next)));
+        return next;
+    }
+}

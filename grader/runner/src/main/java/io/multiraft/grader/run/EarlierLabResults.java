@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.CompiledPackage;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/**
+ * Decides whether the student's code of an earlier lab, for example Raft, is correct enough to build on. To find out,
+ * it grades that lab with fewer random runs than usual. The result is cached in a file next to the compiled classes.
+ * The lab is graded again only if the sources, the seeds or the option {@code --isolated} change.
+ */
+final class EarlierLabResults {
+    /** Used instead of the name of a step if a problem concerns all steps of the lab. */
+    private static final String ALL_STEPS = "all";
+
+    /**
+     * Result of grading an earlier lab.
+     *
+     * @param problems has an entry for each step that does not pass: the name of the step, and the reason. If the code
+     *     is missing or does not compile, the only key is {@link #ALL_STEPS}
+     * @param nextTask what the student should write next, taken from the first {@code TodoException}; empty if there is
+     *     nothing to write, or if the student must fix a bug first
+     */
+    record LabResult(Map<String, String> problems, String nextTask) {
+
+        /**
+         * Describes the first problem that concerns the whole lab or one of {@code requiredSteps} (null means all
+         * steps); empty if there is none.
+         */
+        Optional<String> firstProblem(Set<String> requiredSteps) {
+            return problems.entrySet().stream()
+                    .filter(problem -> requiredSteps == null
+                            || problem.getKey().equals(ALL_STEPS)
+                            || requiredSteps.contains(problem.getKey()))
+                    .map(problem -> problem.getKey().equals(ALL_STEPS)
+                            ? problem.getValue()
+                            : problem.getKey() + " " + problem.getValue())
+                    .findFirst();
+        }
+    }
+
+    private final LayerCompiler compiler;
+    private final String fileSuffix;
+    private final BiFunction<String, ImplementationChoice, GradeReport> quickGrading;
+    private final Map<CompiledPackage, LabResult> results = new HashMap<>();
+
+    /**
+     * Only stores its arguments. {@link #resultOf} reads the cache file or grades the lab on first use.
+     *
+     * @param seeds the seeds with which earlier labs are graded; needed here only to name the cache file
+     * @param isIsolated whether earlier labs are graded with {@code --isolated}; also part of the name of the cache
+     *     file
+     * @param quickGrading a function that grades a lab with fewer random runs than usual
+     */
+    EarlierLabResults(
+            LayerCompiler compiler,
+            RunSeeds seeds,
+            boolean isIsolated,
+            BiFunction<String, ImplementationChoice, GradeReport> quickGrading) {
+        this.compiler = compiler;
+        // The base seed can be secret, so the file name contains a value derived from it instead of the seed itself.
+        this.fileSuffix = "-" + seeds.of("earlier labs", 0) + (isIsolated ? "-isolated" : "") + ".json";
+        this.quickGrading = quickGrading;
+    }
+
+    /**
+     * Whether this repository contains the reference solutions for {@code layer} and for all layers below it.
+     */
+    boolean hasReferenceSolutionsUpTo(Layer layer) {
+        return Layer.usedBy(layer.lab()).stream().allMatch(compiler::hasReference);
+    }
+
+    /**
+     * Grades the lab that {@code layer} belongs to, or returns the cached result. This layer is taken from
+     * {@code implementation}; all other layers are taken from the reference solution.
+     *
+     * @param implementation a value of the option {@code --impl}, for example {@code mine}
+     */
+    LabResult resultOf(Layer layer, String implementation) {
+        ImplementationChoice choice = ImplementationChoice.all("reference").with(layer, implementation);
+        CompiledPackage classes;
+        try {
+            classes = compiler.compile(choice, layer);
+        } catch (ImplementationException e) {
+            String problem = e.kind() == ImplementationException.Kind.CODE
+                    ? "your code does not compile"
+                    : "your code for this lab was not found";
+            return new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ "");
+        }
+        return results.computeIfAbsent(classes, key -> loadOrGrade(layer, choice, key));
+    }
+
+    private LabResult loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
+        Path file = Path.of(classes.folder()).resolve("problems-" + layer.label() + fileSuffix);
+        if (Files.exists(file)) {
+            return Json.read(file, LabResult.class);
+        }
+        LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
+        Json.write(file, result);
+        return result;
+    }
+
+    /** The problems and the next task in {@code report}; {@code hiddenTests} contains the names of hidden tests. */
+    static LabResult summarize(GradeReport report, Set<String> hiddenTests) {
+        Map<String, String> problems = new TreeMap<>();
+        boolean hasFailedStep = false;
+        for (GradeReport.Lab lab : report.labs()) {
+            for (GradeReport.Step step : lab.steps()) {
+                if (step.status() == GradeReport.Status.NOT_STARTED) {
+                    problems.put(step.step(), "is not started");
+                } else {
+                    whyStepDoesNotPass(step.tests(), hiddenTests)
+                            .ifPresent(reason -> problems.put(step.step(), reason));
+                }
+                if (step.status() != GradeReport.Status.PASSED && step.status() != GradeReport.Status.NOT_STARTED) {
+                    hasFailedStep = true;
+                }
+            }
+        }
+        return new LabResult(problems, hasFailedStep ? "" : firstTask(report, hiddenTests));
+    }
+
+    /** Ignores hidden tests, because a submission could describe them in a {@code TodoException}. */
+    private static String firstTask(GradeReport report, Set<String> hiddenTests) {
+        return report.labs().stream()
+                .flatMap(lab -> lab.steps().stream())
+                .flatMap(step -> step.tests().stream())
+                .filter(test -> test.status() == GradeReport.Status.NOT_STARTED && !hiddenTests.contains(test.name()))
+                .findFirst()
+                .map(test -> test.failure().message())
+                .orElse("");
+    }
+
+    /**
+     * Returns why a step does not pass, for example "is not finished". The first test that does not pass determines the
+     * reason. Empty if all tests pass. The reason of a hidden test is left out, because a submission can choose it.
+     */
+    private static Optional<String> whyStepDoesNotPass(List<GradeReport.Test> tests, Set<String> hiddenTests) {
+        return tests.stream()
+                .filter(test -> test.status() != GradeReport.Status.PASSED)
+                .findFirst()
+                .map(test -> hiddenTests.contains(test.name()) ? "does not pass a hidden test" : describeFailure(test));
+    }
+
+    private static String describeFailure(GradeReport.Test test) {
+        // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
+        if (test.status() == GradeReport.Status.NOT_STARTED) {
+            return "is not finished";
+        }
+        return test.failure().property() == null
+                ? "is inconclusive (" + test.name() + ")"
+                : "fails (" + test.name() + ": " + test.failure().property() + ")";
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.compat.SavedSchedules;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.sim.Schedule;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/**
+ * A fault schedule that makes a test fail, as stored in {@code .lab/failures}.
+ *
+ * @param format version of the file format: 1
+ * @param test name of the failed test
+ * @param property violated property
+ * @param message facts about the violation
+ */
+public record StoredSchedule(int format, String test, Property property, String message, Schedule schedule) {
+    private static final int FORMAT = 1;
+
+    /**
+     * Reads a file of this or an earlier release.
+     *
+     * @throws IllegalArgumentException if it is no such file; the message is a line for the user
+     */
+    public static StoredSchedule read(Path file) {
+        try {
+            JsonNode json = Json.parse(TextFile.read(file), JsonNode.class);
+            if (json.path("format").asInt() > FORMAT) {
+                throw new IllegalArgumentException(
+                        file + " was saved by a newer version of the labs: replay it with that version");
+            } else if (!json.path("schedule").isObject()) {
+                throw new IllegalArgumentException(file + " is not a stored schedule: it has no \"schedule\"");
+            }
+            SavedSchedules.migrate(json);
+            return Json.parse(json.toString(), StoredSchedule.class);
+        } catch (UncheckedIOException e) {
+            throw new IllegalArgumentException(file + " is not a stored schedule: "
+                    + e.getCause().getMessage().lines().findFirst().orElse(""));
+        }
+    }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.CompiledPackage;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The grader's handle to a {@link SubmissionWorker}. Ends the worker if it is blocked or needs too much time. */
+final class SubmissionProcess implements AutoCloseable {
+    /** Maximum processor time for one request; the process itself has lower limits, with better messages. */
+    private static final Duration MAX_PROCESSOR_TIME = Duration.ofMinutes(6);
+
+    /** A process that does not use the processor for this time during a request counts as blocked. */
+    private static final int MAX_IDLE_SECONDS = 120;
+
+    /** Bubblewrap starts a copy of itself, which starts Java. */
+    private static final int MAX_DESCENDANTS = 2;
+
+    private static final int EXIT_CODE_OF_SIGKILL = 137;
+
+    private final Process process;
+    private final DataOutputStream requests;
+    private final DataInputStream replies;
+    private volatile Duration processorTimeAtRequest = Duration.ZERO;
+    private volatile boolean isBusy;
+    private volatile boolean isClosed;
+
+    SubmissionProcess(Sandbox sandbox, String role, CompiledLayers classes, List<String> options) {
+        List<String> allOptions = new ArrayList<>(List.of(
+                "-Xmx1g",
+                "-Xmn64m",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-XX:+DisableAttachMechanism",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+DisplayVMOutputToStderr",
+                "-XX:FreqInlineSize=100",
+                "-XX:InlineSmallCode=600",
+                "-Djqwik.database=",
+                Timeouts.current().jvmOption()));
+        allOptions.addAll(options);
+        List<Path> folders = classes.layers().values().stream()
+                .map(CompiledPackage::folder)
+                .map(folder -> Path.of(folder).toAbsolutePath())
+                .distinct()
+                .toList();
+        try {
+            process = sandbox.start(allOptions, List.of(SubmissionWorker.class.getName(), role), folders);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        requests = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), 1 << 16));
+        replies = new DataInputStream(new BufferedInputStream(process.getInputStream(), 1 << 16));
+        Thread guard = new Thread(this::guard, "limits of a submission");
+        guard.setDaemon(true);
+        guard.start();
+        send(ByteString.copyFromUtf8(Json.toSingleLine(classes)));
+    }
+
+    /** Sends bytes; {@link #flush} must follow. If the process has ended, reading the next reply fails. */
+    void send(ByteString bytes) {
+        try {
+            requests.writeInt(bytes.size());
+            bytes.writeTo(requests);
+        } catch (IOException e) {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Sends what is still in the buffer. From now on, the limits for a request apply. */
+    void flush() {
+        processorTimeAtRequest = processorTime();
+        isBusy = true;
+        try {
+            requests.flush();
+        } catch (IOException e) {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Must be called when the process has replied. No limits apply until the next {@link #flush}. */
+    void requestCompleted() {
+        isBusy = false;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /**
+     * Whether something other than the grader has killed the process, as the operating system does when it runs out of
+     * memory. Another submission may be the cause. Call this only after the replies have ended.
+     */
+    boolean wasKilledFromOutside() {
+        try {
+            return !isClosed && process.waitFor(1, TimeUnit.SECONDS) && process.exitValue() == EXIT_CODE_OF_SIGKILL;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    DataInputStream replies() {
+        return replies;
+    }
+
+    private Duration processorTime() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .flatMap(each -> each.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Ends the process when it exceeds a limit. */
+    private void guard() {
+        Duration usedBefore = Duration.ZERO;
+        int idleSeconds = 0;
+        try {
+            while (!process.waitFor(1, TimeUnit.SECONDS)) {
+                Duration used = processorTime();
+                idleSeconds = isBusy && used.equals(usedBefore) ? idleSeconds + 1 : 0;
+                usedBefore = used;
+                boolean isOverdue = idleSeconds > MAX_IDLE_SECONDS
+                        || used.minus(processorTimeAtRequest).compareTo(MAX_PROCESSOR_TIME) > 0;
+                if ((isBusy && isOverdue) || process.descendants().count() > MAX_DESCENDANTS) {
+                    close();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        Sandbox.end(process);
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.Implementations;
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * The child process that runs the code under test. It reads {@link RunRequest}s from standard input, one per line,
+ * executes several at a time and replies to each with one line on standard output. Each reply begins with a nonce that
+ * only parent and child know, so that code under test cannot forge replies. Output of the code under test is discarded
+ * unless a trace is written.
+ */
+public final class Worker {
+    /** Higher than the number of implementations that a grading uses at the same time. */
+    private static final int MAX_LOADED_IMPLEMENTATIONS = 16;
+
+    /** The implementations that were used most recently; they are shared by all requests for the same classes. */
+    private static final Map<CompiledLayers, Implementations> LOADED = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<CompiledLayers, Implementations> eldest) {
+            return size() > MAX_LOADED_IMPLEMENTATIONS;
+        }
+    };
+
+    /** After a request with at least this many runs, the first run is repeated twice, and both traces are compared. */
+    private static final long MIN_RUNS_FOR_REPRODUCIBILITY_CHECK = 25;
+
+    private static final String NOT_REPRODUCIBLE =
+            "two runs of the same schedule gave different results: look for state that survives a restart, such as a static"
+                    + " field, and for decisions that depend on the iteration order of a hash set or map";
+
+    private static final OutputMeter OUTPUT = new OutputMeter();
+
+    /** Exit code if there is no memory left even for a reply; Java uses the same one with ExitOnOutOfMemoryError. */
+    static final int EXIT_OUT_OF_MEMORY = 3;
+
+    private final PrintStream replies;
+    private final String nonce;
+
+    private Worker(PrintStream replies, String nonce) {
+        this.replies = replies;
+        this.nonce = nonce;
+    }
+
+    /** A request with an id, which the reply also carries. Sent as one line: the id, then the request as JSON. */
+    record NumberedRequest(long id, RunRequest request) {
+        static NumberedRequest parse(String line) {
+            int blank = line.indexOf(' ');
+            return new NumberedRequest(
+                    Long.parseLong(line.substring(0, blank)), Json.parse(line.substring(blank + 1), RunRequest.class));
+        }
+
+        String line() {
+            return id + " " + Json.toSingleLine(request);
+        }
+    }
+
+    /**
+     * Entry point of the child process.
+     *
+     * @param args number of threads
+     */
+    public static void main(String[] args) throws IOException {
+        PrintStream replies = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        PrintStream output = new PrintStream(new OutputCapture(OUTPUT), false, StandardCharsets.UTF_8);
+        System.setIn(InputStream.nullInputStream());
+        System.setOut(output);
+        System.setErr(output);
+        String nonce = requests.readLine();
+        replies.println(nonce); // tells the parent that Java has started
+        ExecutorService threads = Executors.newFixedThreadPool(Integer.parseInt(args[0]));
+        ExitReporter exitReporter =
+                new ExitReporter((request, message) -> new Worker(replies, nonce).reply(request, crashed(message)));
+        try {
+            for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+                NumberedRequest request = NumberedRequest.parse(line);
+                threads.execute(() -> {
+                    exitReporter.requestStarted(request);
+                    new Worker(replies, nonce).executeAndReply(request);
+                    exitReporter.requestFinished();
+                });
+            }
+        } finally {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    private static RunOutcome crashed(String message) {
+        return new RunOutcome.FailedOutsideRun(Property.CRASH, message);
+    }
+
+    private void reply(NumberedRequest request, RunOutcome outcome) {
+        // a single write, so that the replies of several threads do not mix
+        replies.println(nonce + " " + request.id() + " " + Json.toSingleLine(outcome));
+    }
+
+    private void executeAndReply(NumberedRequest request) {
+        replyOrHalt(request, () -> executeWatched(request));
+    }
+
+    /**
+     * Replies with the outcome, or ends this process if that fails. The parent then repeats the request in a separate
+     * process.
+     */
+    private void replyOrHalt(NumberedRequest request, Supplier<RunOutcome> outcome) {
+        try {
+            reply(request, outcome.get());
+        } catch (OutOfMemoryError e) {
+            Runtime.getRuntime().halt(EXIT_OUT_OF_MEMORY);
+        } catch (Throwable e) {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private RunOutcome executeWatched(NumberedRequest numbered) {
+        RunRequest request = numbered.request();
+        TestRunner runner = new TestRunner(implementationsFor(request));
+        Watchdog watchdog = new Watchdog(Thread.currentThread(), runner::progress, Timeouts.current(), message -> {
+            replyOrHalt(numbered, () -> crashed(message));
+            Runtime.getRuntime().halt(1);
+        });
+        OUTPUT.reset();
+        try (watchdog) {
+            return applyFinalChecks(request, runner.execute(request), runner);
+        } catch (VirtualMachineError e) {
+            // JUnit rethrows these errors; the memory is free again by now unless a static field holds it
+            String problem = e instanceof OutOfMemoryError
+                    ? "used up all memory (" + (Runtime.getRuntime().maxMemory() >> 20) + " MB)"
+                    : "threw " + e;
+            return crashed("the node's code " + problem + CodeUnderTest.location(List.of(e.getStackTrace())));
+        } catch (RuntimeException | Error e) {
+            return new RunOutcome.GraderError(RunTotals.NONE, e.toString());
+        }
+    }
+
+    /**
+     * Returns {@code outcome}, or a failure if all runs have passed but the code is not deterministic or prints too
+     * much.
+     */
+    private static RunOutcome applyFinalChecks(RunRequest request, RunOutcome outcome, TestRunner runner) {
+        if (!outcome.hasPassed()) {
+            return outcome;
+        }
+        RunOutcome checked = OUTPUT.check(outcome);
+        if (!checked.hasPassed()) {
+            return checked;
+        }
+        boolean isReproducible = !(request instanceof RunRequest.Runs runs)
+                || runs.seeds().size() < MIN_RUNS_FOR_REPRODUCIBILITY_CHECK
+                || givesSameTraceTwice(runner, runs.firstOnly());
+        return isReproducible
+                ? outcome
+                : new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, NOT_REPRODUCIBLE);
+    }
+
+    private static boolean givesSameTraceTwice(TestRunner runner, RunRequest request) {
+        long firstHash = runAndHashTrace(runner, request);
+        return firstHash == runAndHashTrace(runner, request);
+    }
+
+    private static long runAndHashTrace(TestRunner runner, RunRequest request) {
+        return runner.execute(request).totals().traceHash();
+    }
+
+    private static Implementations implementationsFor(RunRequest request) {
+        synchronized (LOADED) {
+            return LOADED.computeIfAbsent(request.classes(), Implementations::new);
+        }
+    }
+}

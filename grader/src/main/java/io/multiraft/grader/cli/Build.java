@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+
+/** The version of the labs, and the commit from which this program was built. */
+public final class Build {
+    /** Maven writes this resource. */
+    private static final String FILE = "build.properties";
+
+    private Build() {}
+
+    /** For example {@code 1.1.0 (commit 15bfc1c8)}. The commit is unknown if the sources were not a Git repository. */
+    public static String describe() {
+        Properties build = new Properties();
+        try (InputStream file = Build.class.getResourceAsStream(FILE)) {
+            if (file != null) {
+                build.load(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        String commit = build.getProperty("commit", "");
+        return build.getProperty("version", "(not packaged)") + " (commit "
+                + (commit.matches("\\p{XDigit}+.*") ? commit : "unknown") + ")";
+    }
+}

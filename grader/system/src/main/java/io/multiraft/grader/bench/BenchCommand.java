@@ -1,0 +1,319 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.bench;
+
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.cli.ClusterCommand;
+import io.multiraft.grader.cluster.cli.DestinationOptions;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.options.ClientLayerOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Measures throughput and latency of a running cluster. */
+@Command(
+        name = "bench",
+        headerHeading = "Example: ./lab bench mixed --seconds 5" + ClusterCommand.NEEDS_CLUSTER,
+        description =
+                "Measure throughput and latency of a running cluster. Each client sends its next command as soon as"
+                        + " the previous one has a result.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+public final class BenchCommand implements Callable<Integer> {
+    /** The report compares the throughput in this many seconds at the start and at the end of the measurement. */
+    private static final int COMPARED_SECONDS = 10;
+
+    private static final CompletableFuture<Set<Integer>> NO_BUCKETS_MOVED = CompletableFuture.completedFuture(Set.of());
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "put|get|mixed",
+            description = "Commands to send; mixed: half of them puts, half of them gets.")
+    private Workload.Kind kind;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "Number of clients. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "64")
+    private int clients;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "Duration of the measurement in seconds. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "10")
+    private int seconds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "S",
+            description = "Duration of the warm-up before the measurement in seconds. Default: 5; with --against, 30.")
+    private Integer warmUpSeconds;
+
+    @Option(
+            names = "--value-size",
+            paramLabel = "BYTES",
+            description = "Size of each value in bytes. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "100")
+    private int valueBytes;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Number of different keys. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "10000")
+    private int keys;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Time after which a client gives up a command. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "10")
+    private int timeout;
+
+    @Option(
+            names = "--moves",
+            paramLabel = "N",
+            description = "Make N moves during the measurement, each of one bucket to another group (only in a sharded"
+                    + " cluster). The report then shows the slowest command to a moved bucket and to any"
+                    + " other bucket, and each client uses only keys of a single bucket. Default:"
+                    + " ${DEFAULT-VALUE}.",
+            defaultValue = "0")
+    private int moves;
+
+    @Option(
+            names = "--stages",
+            description = "Also show where the clients and each server spend their time, for example in syncs.")
+    private boolean stages;
+
+    @Option(
+            names = "--against",
+            paramLabel = "etcd|jraft|rheakv",
+            description = "Compare with another system instead of measuring a running cluster. Starts three servers of"
+                    + " each system. etcd must be installed; the others are downloaded with Maven.")
+    private OtherSystem against;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "With --against: number of measurements of each system. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "5")
+    private int rounds;
+
+    @Mixin
+    private DestinationOptions destinationOptions;
+
+    @Option(names = "--json", description = "Print the report as JSON.")
+    private boolean json;
+
+    @Mixin
+    private ClientLayerOptions layers;
+
+    @Override
+    public Integer call() {
+        checkOptions();
+        return against == null ? measureRunningCluster() : compare();
+    }
+
+    private void checkOptions() {
+        if (clients < 1 || seconds < 1 || keys < 1 || timeout < 1 || rounds < 1) {
+            throw new IllegalArgumentException("--clients, --seconds, --keys, --timeout and --rounds must be positive");
+        } else if (warmUp().isNegative() || valueBytes < 0 || moves < 0) {
+            throw new IllegalArgumentException("--warm-up, --value-size and --moves must not be negative");
+        } else if (against != null && (stages || moves > 0 || destinationOptions.isSpecified())) {
+            throw new IllegalArgumentException(
+                    "--against starts its own servers: use it without --stages, --moves, --servers, --config and --data");
+        } else if (stages && json) {
+            throw new IllegalArgumentException("--stages prints tables: use it without --json");
+        }
+    }
+
+    private Duration warmUp() {
+        return Duration.ofSeconds(Objects.requireNonNullElse(warmUpSeconds, against == null ? 5 : 30));
+    }
+
+    private int measureRunningCluster() {
+        Destination target = destinationOptions.destination();
+        Implementations code = layers.loadRunnable(target.layers(), notice -> {});
+        if (moves == 0) {
+            return run(target, code, /* buckets= */ 0, () -> NO_BUCKETS_MOVED);
+        }
+        if (!(target instanceof Destination.Sharded sharded)) {
+            throw new IllegalArgumentException(
+                    "--moves requires a sharded cluster, but this cluster is a single group");
+        }
+        try (BucketMover mover = new BucketMover(sharded.configServers())) {
+            if (clients < mover.bucketCount()) {
+                throw new IllegalArgumentException("--moves requires at least one client per bucket: use --clients "
+                        + mover.bucketCount() + " or more");
+            }
+            return run(
+                    target, code, mover.bucketCount(), () -> mover.move(moves, warmUp(), Duration.ofSeconds(seconds)));
+        }
+    }
+
+    private int run(
+            Destination target,
+            Implementations code,
+            int buckets,
+            Supplier<CompletableFuture<Set<Integer>>> startMoves) {
+        PrintWriter out = spec.commandLine().getOut();
+        try (LabClients labs = LabClients.open(target, code, clients, Duration.ofSeconds(timeout))) {
+            LoadGenerator load = prepareLoad(labs, buckets);
+            CompletableFuture<Set<Integer>> moved = startMoves.get();
+            Executor afterWarmUp = CompletableFuture.delayedExecutor(warmUp().toSeconds(), TimeUnit.SECONDS);
+            Optional<CompletableFuture<StageTable>> stageTable = stages
+                    ? Optional.of(CompletableFuture.supplyAsync(() -> StageTable.start(target, labs), afterWarmUp))
+                    : Optional.empty();
+            LoadReport report = load.measure(warmUp(), Duration.ofSeconds(seconds));
+            if (buckets > 0) {
+                report = report.withMovedBuckets(moved.join());
+            }
+            if (json) {
+                out.println(Json.toIndentedText(report));
+            } else {
+                print(out, report);
+                stageTable.ifPresent(table -> table.join().print(out));
+            }
+            return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
+        }
+    }
+
+    private LoadGenerator prepareLoad(LoadClients loadClients, int buckets) {
+        LoadGenerator load = new LoadGenerator(new Workload(kind, keys, valueBytes, buckets), clients, loadClients);
+        if (kind != Workload.Kind.PUT) {
+            load.populateKeys();
+        }
+        return load;
+    }
+
+    private int compare() {
+        PrintWriter out = spec.commandLine().getOut();
+        line(
+                spec.commandLine().getErr(),
+                "starting the servers; the comparison then takes %d s",
+                2 * (warmUp().toSeconds() + (long) rounds * seconds));
+        try (TemporaryCluster otherCluster = new TemporaryCluster(against.label());
+                LoadClients other = against.start(otherCluster, Duration.ofSeconds(timeout));
+                TemporaryCluster labsCluster = new TemporaryCluster("labs");
+                LoadClients labs = LabClients.start(labsCluster, layers, clients, Duration.ofSeconds(timeout))) {
+            Comparison comparison =
+                    measureInTurns(prepareLoad(labs, /* buckets= */ 0), prepareLoad(other, /* buckets= */ 0));
+            if (json) {
+                out.println(Json.toIndentedText(comparison));
+            } else {
+                comparison.print(out);
+            }
+            return comparison.firstError().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
+        } catch (IOException e) {
+            throw new CannotRunException("cannot start the servers: " + e.getMessage(), e);
+        }
+    }
+
+    private Comparison measureInTurns(LoadGenerator labs, LoadGenerator other) {
+        List<Comparison.Round> results = new ArrayList<>();
+        Duration measured = Duration.ofSeconds(seconds);
+        for (int number = 1; number <= rounds; number++) {
+            Duration warmUp = number == 1 ? warmUp() : Duration.ZERO;
+            Comparison.Round round =
+                    new Comparison.Round(labs.measure(warmUp, measured), other.measure(warmUp, measured));
+            line(
+                    spec.commandLine().getErr(),
+                    "round %d: labs %s; %s %s",
+                    number,
+                    round.labs().summary(),
+                    against.label(),
+                    round.other().summary());
+            results.add(round);
+        }
+        return new Comparison(against.label(), results);
+    }
+
+    private static void printMoved(PrintWriter out, Map<Integer, Double> slowestByBucket, Set<Integer> moved) {
+        line(
+                out,
+                "slowest command to a moved bucket (%s): %.0f ms; to any other bucket: %.0f ms",
+                moved.stream().map(Object::toString).collect(Collectors.joining(", ")),
+                slowest(slowestByBucket, moved::contains),
+                slowest(slowestByBucket, bucket -> !moved.contains(bucket)));
+    }
+
+    private static double slowest(Map<Integer, Double> slowestByBucket, IntPredicate chosen) {
+        return slowestByBucket.entrySet().stream()
+                .filter(each -> chosen.test(each.getKey()))
+                .mapToDouble(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+    }
+
+    private void print(PrintWriter out, LoadReport report) {
+        line(
+                out,
+                "%s with %d clients, %,d keys and values of %,d bytes; measured for %.0f s after %d s of warm-up",
+                report.workload(),
+                report.clients(),
+                report.keys(),
+                report.valueBytes(),
+                report.seconds(),
+                warmUp().toSeconds());
+        line(
+                out,
+                "%,.0f operations/s   p50 %.2f ms   p99 %.2f ms   p99.9 %.2f ms   max %.2f ms   errors %,d",
+                report.operationsPerSecond(),
+                report.p50(),
+                report.p99(),
+                report.p999(),
+                report.max(),
+                report.errors());
+        List<Long> perSecond = report.perSecond();
+        if (perSecond.size() >= 2 * COMPARED_SECONDS) {
+            line(
+                    out,
+                    "first %d s: %,.0f operations/s; last %d s: %,.0f operations/s",
+                    COMPARED_SECONDS,
+                    mean(perSecond.subList(0, COMPARED_SECONDS)),
+                    COMPARED_SECONDS,
+                    mean(perSecond.subList(perSecond.size() - COMPARED_SECONDS, perSecond.size())));
+        }
+        if (report.moved() != null) {
+            printMoved(out, report.slowestByBucket(), report.moved());
+        }
+        if (report.firstError() != null) {
+            out.println("first error: " + report.firstError());
+        }
+    }
+
+    private static double mean(List<Long> numbers) {
+        return numbers.stream().mapToLong(number -> number).average().orElse(0);
+    }
+
+    private static void line(PrintWriter out, String format, Object... values) {
+        out.println(String.format(Locale.ROOT, format, values));
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster.cli;
+
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.ShardedStatusQuery;
+import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
+import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
+import io.multiraft.grader.cluster.StatusQuery;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.node.Address;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows the status of all servers of a cluster. */
+@Command(
+        name = "status",
+        headerHeading = "Example: ./lab cluster status" + ClusterCommand.NEEDS_CLUSTER,
+        description =
+                "Show role, term, log and storage of each server of a running cluster; for a sharded cluster, also"
+                        + " the buckets of each group and their transfers. Says what is wrong and what to do; the"
+                        + " exit code is 0 if nothing is wrong, otherwise 1.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class ClusterStatusCommand implements Callable<Integer> {
+    private static final int POLL_INTERVAL_MILLIS = 200;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private DestinationOptions destinationOptions;
+
+    @Option(names = "--json", description = "Print the status as JSON.")
+    private boolean json;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "Wait up to SECONDS until all servers reply, every group has a leader and no bucket is being"
+                    + " transferred or deleted. The exit code is 1 if this does not happen in time.")
+    private int waitSeconds;
+
+    private PrintWriter out;
+
+    @Override
+    public Integer call() {
+        if (waitSeconds < 0) {
+            throw new IllegalArgumentException("--wait must not be negative");
+        }
+        out = spec.commandLine().getOut();
+        Destination target = destinationOptions.destination();
+        boolean isSuccessful;
+        if (target instanceof Destination.Sharded sharded) {
+            ShardedStatusQuery.ClusterStatus found = poll(
+                    () -> ShardedStatusQuery.query(sharded.configServers()),
+                    ShardedStatusQuery.ClusterStatus::isSettled);
+            show(found);
+            isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
+        } else {
+            List<Address> servers = ((Destination.SingleGroup) target).servers();
+            StatusQuery.GroupStatus found =
+                    poll(() -> StatusQuery.examine(servers), StatusQuery.GroupStatus::isHealthy);
+            show(found);
+            isSuccessful = found.isHealthy();
+        }
+        return isSuccessful ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    /**
+     * Repeats {@code query} until {@code isDone} accepts its result or the time of {@code --wait} is over; returns the
+     * last result.
+     */
+    private <T> T poll(Supplier<T> query, Predicate<T> isDone) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        T result = query.get();
+        while (!isDone.test(result) && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
+            result = query.get();
+        }
+        return result;
+    }
+
+    private void show(StatusQuery.GroupStatus group) {
+        if (json) {
+            out.println(Json.toIndentedText(group));
+        } else {
+            printHeader();
+            print(group);
+            printProblems(group.problems());
+        }
+    }
+
+    private void show(ShardedStatusQuery.ClusterStatus cluster) {
+        if (json) {
+            out.println(Json.toIndentedText(cluster));
+            return;
+        }
+        printHeader();
+        print(cluster.configServers());
+        cluster.groups().forEach((gid, group) -> print(group.servers()));
+        out.println();
+        if (cluster.config() == null) {
+            out.println("the configuration is unknown, because no config server returned it");
+        } else {
+            out.println(ConfigTable.format(cluster.config()));
+            cluster.groups().forEach((gid, group) -> print(gid, group));
+        }
+        printProblems(cluster.problems());
+    }
+
+    private void printProblems(List<String> problems) {
+        problems.forEach(problem -> out.println("problem: " + problem));
+    }
+
+    private void printHeader() {
+        line("server", "address", "role", "term", "commit", "applied", "log", "disk", "memory", "process");
+    }
+
+    private void print(StatusQuery.GroupStatus group) {
+        for (StatusQuery.ServerStatus each : group.servers()) {
+            if (each.reachable()) {
+                line(
+                        each.server(),
+                        each.address(),
+                        each.isWaitingForAdmission() ? "empty" : each.role(),
+                        each.term(),
+                        each.commitIndex(),
+                        each.lastApplied(),
+                        each.firstIndex() + ".." + each.lastIndex(),
+                        megabytes(each.diskBytes()),
+                        megabytes(each.memoryBytes()),
+                        each.processId());
+            } else {
+                line("?", each.address(), "no reply", "", "", "", "", "", "", "");
+            }
+        }
+        out.println(group.leader() == null ? "no leader" : "leader: " + group.leader());
+    }
+
+    /** Prints how many buckets a group serves, and which ones are being transferred or deleted. */
+    private void print(long gid, ShardGroupStatus group) {
+        if (group.configVersion() == null) {
+            out.println("group " + gid + ": no reply");
+            return;
+        }
+        List<BucketInfo> serving = group.buckets().stream()
+                .filter(bucket -> bucket.status().equals("serving"))
+                .toList();
+        out.println(String.format(
+                Locale.ROOT,
+                "group %d: at version %d, serves %d buckets with %,d keys, %s",
+                gid,
+                group.configVersion(),
+                serving.size(),
+                serving.stream().mapToLong(BucketInfo::records).sum(),
+                megabytes(serving.stream().mapToLong(BucketInfo::bytes).sum())));
+        group.buckets().stream()
+                .filter(bucket -> !bucket.status().equals("serving"))
+                .forEach(bucket -> out.println(String.format(
+                        Locale.ROOT,
+                        "  bucket %d: %s since version %d, %,d keys, %s%s",
+                        bucket.bucket(),
+                        bucket.status().toUpperCase(Locale.ROOT),
+                        bucket.version(),
+                        bucket.records(),
+                        megabytes(bucket.bytes()),
+                        bucket.note() == null ? "" : ": " + bucket.note())));
+    }
+
+    private void line(Object... cells) {
+        out.println(String.format(Locale.ROOT, "%-12s %-22s %-10s %8s %10s %10s %-22s %10s %10s %8s", cells)
+                .stripTrailing());
+    }
+
+    private static String megabytes(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster.cli;
+
+import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.ChangeCheck;
+import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.cluster.StatusQuery;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.node.Address;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** Executes commands on the config servers and prints the results. Has the options that all these commands share. */
+@Command(sortOptions = false)
+final class ConfigCommandRunner {
+    /** Environment variable with the addresses of the config servers. */
+    static final String CONFIG_SERVERS_VARIABLE = "LAB_CONFIG_SERVERS";
+
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--servers",
+            paramLabel = "HOST:PORT,…",
+            description = "Addresses of the config servers. Default: the environment variable "
+                    + CONFIG_SERVERS_VARIABLE + ", or else the cluster of ./lab cluster up.")
+    private String servers;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Use the cluster that was started with ./lab cluster up --data DIR.")
+    private Path data;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Time after which the command gives up. Default: ${DEFAULT-VALUE}.",
+            defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
+    private int timeout;
+
+    /**
+     * Executes a command that changes the configuration, prints the new version, and warns of groups that do not answer.
+     * Returns the exit code.
+     */
+    int change(ConfigCommand command) {
+        return execute(command, config -> "");
+    }
+
+    /** Executes a command and prints its result; {@code format} formats a configuration. Returns the exit code. */
+    int execute(ConfigCommand command, Function<Config, String> format) {
+        if (timeout < 1) {
+            throw new IllegalArgumentException("--timeout must be positive");
+        }
+        List<Address> configServers = addresses();
+        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
+            ConfigResult result = WaitingNotice.execute(
+                    () -> client.execute(command),
+                    timeout,
+                    () -> StatusQuery.query(StatusQuery.allMembers(configServers))
+                            .describeMissingLeader("config servers"),
+                    this::printError);
+            int exitCode = print(result, command, format);
+            if (result instanceof ConfigResult.Changed changed) {
+                warnOfSilentGroups(client, changed.version());
+            }
+            return exitCode;
+        }
+    }
+
+    private void warnOfSilentGroups(BlockingConfigClient client, long version) {
+        if (client.execute(ConfigCommands.query(version - 1)) instanceof ConfigResult.Found before
+                && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
+            ChangeCheck.warnings(before.config(), after.config()).forEach(line -> printError("warning: " + line));
+        }
+    }
+
+    /** Reports a change that was not sent. Returns the exit code. */
+    int refuse(String reason) {
+        return printError("refused: " + reason + "; nothing was changed");
+    }
+
+    private List<Address> addresses() {
+        String inEnvironment = System.getenv(CONFIG_SERVERS_VARIABLE);
+        if (servers != null) {
+            return Addresses.parse("--servers", servers);
+        } else if (data == null && inEnvironment != null && !inEnvironment.isBlank()) {
+            return Addresses.parse(CONFIG_SERVERS_VARIABLE, inEnvironment);
+        }
+        Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
+        List<Address> localServers = ClusterFile.readIfPresent(folder)
+                .map(cluster -> cluster.configServers(folder))
+                .orElse(List.of());
+        if (localServers.isEmpty()) {
+            throw new IllegalArgumentException("there are no config servers in " + folder
+                    + ": start a cluster with ./lab cluster up, or name the config servers with --servers or in "
+                    + CONFIG_SERVERS_VARIABLE);
+        }
+        return localServers;
+    }
+
+    private int print(ConfigResult result, ConfigCommand command, Function<Config, String> format) {
+        if (result instanceof ConfigResult.Changed changed) {
+            return print("version " + changed.version());
+        } else if (result instanceof ConfigResult.Found found) {
+            return print(format.apply(found.config()));
+        } else if (result instanceof ConfigResult.NoSuchVersion) {
+            return printError("there is no version " + command.getQuery().getVersion());
+        } else if (result instanceof ConfigResult.Refused refused) {
+            return printError("refused: " + refused.message());
+        }
+        String caveat = command.hasQuery() ? "" : "; the change may still take effect";
+        return printError(((ConfigResult.GaveUp) result).reason() + caveat);
+    }
+
+    private int print(String text) {
+        spec.commandLine().getOut().println(text);
+        return ExitCode.OK;
+    }
+
+    private int printError(String line) {
+        spec.commandLine().getErr().println("lab: " + line);
+        return ExitCode.FAILURE;
+    }
+}

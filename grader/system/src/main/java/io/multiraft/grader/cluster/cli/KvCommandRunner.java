@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster.cli;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.ClientLayerOptions;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.Operation;
+import java.io.PrintStream;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** Executes commands of the key-value store and prints the results. Has the options that all these commands share. */
+@Command(sortOptions = false)
+final class KvCommandRunner {
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    @Mixin
+    private DestinationOptions destinationOptions;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Time after which the command gives up. Default: ${DEFAULT-VALUE}.",
+            defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
+    private int timeoutSeconds;
+
+    @Mixin
+    private ClientLayerOptions layers;
+
+    private boolean printsNewline = true;
+
+    /** Prints the value of a key; without a newline if {@code raw}. Returns the exit code. */
+    int get(String key, boolean raw) {
+        printsNewline = !raw;
+        return execute(Operation.GET, key, ByteString.EMPTY);
+    }
+
+    /** Executes a command and prints its result. Returns the exit code. */
+    int execute(Operation operation, String key, ByteString value) {
+        if (timeoutSeconds < 1) {
+            throw new IllegalArgumentException("--timeout must be positive");
+        }
+        Duration timeout = Duration.ofSeconds(timeoutSeconds);
+        Destination target = destinationOptions.destination();
+        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
+        ByteString keyBytes = ByteString.copyFromUtf8(key);
+        try (BlockingKvClient client = BlockingKvClient.open(
+                target.createClient(layers.loadRunnable(target.layers(), notice -> {}), options), timeout)) {
+            KvResult result = WaitingNotice.execute(
+                    () -> client.execute(operation, keyBytes, value),
+                    timeoutSeconds,
+                    () -> target.findMissing(keyBytes),
+                    this::printError);
+            return print(result, operation, key);
+        }
+    }
+
+    private int print(KvResult result, Operation operation, String key) {
+        if (result instanceof KvResult.Done) {
+            return ExitCode.OK;
+        } else if (result instanceof KvResult.Found found) {
+            PrintStream out = System.out; // a byte stream, so that the value is printed unchanged
+            byte[] bytes = found.value().toByteArray();
+            out.write(bytes, 0, bytes.length);
+            if (printsNewline) {
+                out.println();
+            }
+            if (out.checkError()) { // also flushes
+                printError("the value could not be written completely to standard output");
+                return ExitCode.FAILURE;
+            }
+            return ExitCode.OK;
+        } else if (result instanceof KvResult.NoSuchKey) {
+            printError("no such key: " + key);
+            return ExitCode.FAILURE;
+        } else if (result instanceof KvResult.TooLarge tooLarge) {
+            printError("the key or the resulting value is too large: the limit is " + tooLarge.limitBytes() + " bytes");
+            return ExitCode.CANNOT_START;
+        }
+        String caveat = operation == Operation.GET ? "" : "; the write may still take effect";
+        printError("no result within " + timeoutSeconds + " s: " + ((KvResult.GaveUp) result).reason() + caveat);
+        return ExitCode.FAILURE;
+    }
+
+    private void printError(String line) {
+        spec.commandLine().getErr().println("lab: " + line);
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster.cli;
+
+import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.host.server.ServerDefinition;
+import io.multiraft.host.transport.Routes;
+import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** Runs a server. Has the options that all kinds of servers share. */
+@Command(sortOptions = false)
+final class ServerRunner {
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--id",
+            paramLabel = "N",
+            required = true,
+            description =
+                    "Position of this server in --peers, from 1. The data directory can only be used with this number.")
+    private int id;
+
+    @Option(
+            names = "--peers",
+            paramLabel = "HOST:PORT,…",
+            required = true,
+            description =
+                    "Addresses of all servers of the group, including this one, in the same order for every server. They cannot be changed later.")
+    private String peers;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            required = true,
+            description = "Data directory of this server. It is created if it does not exist.")
+    private Path data;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Address to listen on, if it differs from this server's address in --peers, for example behind a"
+                            + " proxy. Port 0 chooses a free port.")
+    private String listen;
+
+    @Option(
+            names = "--route",
+            paramLabel = "PEER=HOST:PORT",
+            description = "Connect to the server PEER through another address. Can be repeated.")
+    private List<String> routes = List.of();
+
+    @Option(
+            names = "--first-start",
+            description = "State that this server has never run in its group, so that it need not wait for stopped"
+                    + " members to confirm it. Never use this for a server that has lost its data directory.")
+    private boolean firstStart;
+
+    @Option(
+            names = "--until-eof",
+            description = "Also stop at the end of standard input, for example when the parent process has ended.")
+    private boolean untilEof;
+
+    @Option(
+            names = "--compact-after",
+            paramLabel = "BYTES",
+            description = "Compact the log whenever commands of this total size have been applied. Default: 8 MiB.")
+    private long compactAfterBytes = ServiceOptions.BATCHED.compactAfterBytes();
+
+    @Option(names = "--trace", description = "Print all trace events of the node.")
+    private boolean trace;
+
+    /** Position of this server in {@link #peers}, from 1. */
+    int id() {
+        if (id < 1 || id > peers().size()) {
+            throw new IllegalArgumentException(
+                    "--id must be between 1 and " + peers().size() + ", the number of servers in --peers, not " + id);
+        }
+        return id;
+    }
+
+    /** Addresses of all servers of the group. */
+    List<Address> peers() {
+        return Addresses.parseWithoutLookup("--peers", peers);
+    }
+
+    /** Options of the replicated service. */
+    ServiceOptions serviceOptions() {
+        if (compactAfterBytes < 1) {
+            throw new IllegalArgumentException("--compact-after must be positive, not " + compactAfterBytes);
+        }
+        return ServiceOptions.BATCHED.withCompactAfterBytes(compactAfterBytes);
+    }
+
+    /** Prints a notice before the server starts. */
+    void printNotice(String line) {
+        spec.commandLine().getErr().println("lab: " + line);
+    }
+
+    /** Like {@link #run}, for a server that connects only to its peers: other routes are not allowed. */
+    int runWithPeersOnly(ServerDefinition definition) {
+        for (Address peer : Addresses.parseRoutes(routes).keySet()) {
+            if (!peers().contains(peer)) {
+                throw new IllegalArgumentException(
+                        "--route " + peer + "=… has no effect, because " + peer + " is not in --peers");
+            }
+        }
+        return run(definition);
+    }
+
+    /** Runs a server until it stops, and returns the exit code. */
+    int run(ServerDefinition definition) {
+        Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
+        ForegroundServers foreground = new ForegroundServers(
+                spec.commandLine().getOut(), spec.commandLine().getErr(), trace);
+        foreground.open(definition.withFirstStart(firstStart), data, parsedRoutes);
+        definition.peers().stream()
+                .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
+                .sorted()
+                .forEach(peer -> printNotice(
+                        "the host of " + peer + " is unknown; it will be looked up again until it can be reached"));
+        if (untilEof) {
+            exitAtEndOfInput();
+        }
+        if (foreground.start()) {
+            foreground.awaitStopped();
+        }
+        return foreground.exitCode(); // a server stops only if it fails, or if the process is already exiting
+    }
+
+    /** Ends this process as soon as standard input ends or fails. Returns immediately. */
+    private static void exitAtEndOfInput() {
+        Thread reader = new Thread(
+                () -> {
+                    try {
+                        System.in.transferTo(OutputStream.nullOutputStream());
+                    } catch (IOException e) {
+                        // same as the end of input: the parent process has ended
+                    }
+                    System.exit(ExitCode.OK);
+                },
+                "standard input");
+        reader.setDaemon(true);
+        reader.start();
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.text;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PropertyResourceBundle;
+import java.util.ResourceBundle;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The words of all {@link Text}s. A key begins with its <i>area</i>, and the resource {@code AREA.properties} of this
+ * package has its entry. Any module can add areas. An entry looks like this:
+ *
+ * <pre>raft.lost-entries(server,count)[1C.2] = {server} lost {count} {count|entry|entries}.</pre>
+ *
+ * The parameters are in parentheses. The message of a finding names the handouts' rules in brackets.
+ */
+public final class Catalogue {
+    private static final Pattern HEAD = Pattern.compile("([\\w.-]+)(?:\\(([\\w,]+)\\))?(?:\\[([\\w.,-]+)])?");
+
+    /** The name of a parameter, and perhaps a singular and a plural, between which its value chooses. */
+    public static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-z]\\w*)(?:\\|([^|{}]*)\\|([^|{}]*))?}");
+
+    private static final Map<String, Map<String, Entry>> AREAS = new ConcurrentHashMap<>();
+
+    /** What the catalogue says about a key. */
+    public record Entry(List<String> parameters, List<String> rules, String pattern) {}
+
+    private Catalogue() {}
+
+    /** The entries of {@code area} by their keys; none if there is no such area. */
+    public static Map<String, Entry> area(String area) {
+        return AREAS.computeIfAbsent(area, Catalogue::read);
+    }
+
+    private static Map<String, Entry> read(String area) {
+        try (InputStream file = Catalogue.class.getResourceAsStream(area + ".properties")) {
+            return file == null
+                    ? Map.of()
+                    : entriesOf(new PropertyResourceBundle(new InputStreamReader(file, StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Map<String, Entry> entriesOf(ResourceBundle bundle) {
+        Map<String, Entry> entries = new HashMap<>();
+        for (String line : bundle.keySet()) {
+            Matcher head = HEAD.matcher(line);
+            if (!head.matches() || entries.containsKey(head.group(1))) {
+                throw new IllegalStateException("invalid or repeated entry in the catalogue: " + line);
+            }
+            entries.put(head.group(1), new Entry(items(head.group(2)), items(head.group(3)), bundle.getString(line)));
+        }
+        return Map.copyOf(entries);
+    }
+
+    private static List<String> items(String list) {
+        return list == null ? List.of() : List.of(list.split(",", -1));
+    }
+
+    /** The entry of {@code key}, if there is one. */
+    public static Optional<Entry> find(String key) {
+        return Optional.ofNullable(
+                area(key.substring(0, Math.max(0, key.indexOf('.')))).get(key));
+    }
+
+    static Entry entry(String key) {
+        return find(key).orElseThrow(() -> new IllegalStateException("the catalogue has no entry " + key));
+    }
+
+    /** Whether {@code key} exists and takes this number of values. */
+    public static boolean accepts(String key, int values) {
+        return find(key)
+                .filter(entry -> key.startsWith(Text.JOIN) || entry.parameters.size() == values)
+                .isPresent();
+    }
+
+    static String words(Text text) {
+        Entry entry = entry(text.key());
+        if (text.key().startsWith(Text.JOIN)) {
+            return text.values().stream().map(Object::toString).collect(Collectors.joining(entry.pattern));
+        } else if (text.key().equals(Text.SENTENCE) || text.key().equals(Text.CAPITALIZED)) {
+            String words = text.values().get(0).toString();
+            return words.isEmpty() ? words : text.key().equals(Text.SENTENCE) ? ended(words) : capitalized(words);
+        }
+        return PLACEHOLDER
+                .matcher(entry.pattern)
+                .replaceAll(placeholder -> Matcher.quoteReplacement(replacement(placeholder, entry, text)));
+    }
+
+    private static String ended(String words) {
+        return ".?!…".indexOf(words.charAt(words.length() - 1)) >= 0
+                ? words
+                : entry(Text.SENTENCE).pattern.replace("{words}", words);
+    }
+
+    private static String capitalized(String words) {
+        return Character.toUpperCase(words.charAt(0)) + words.substring(1);
+    }
+
+    private static String replacement(MatchResult placeholder, Entry entry, Text text) {
+        Object value = text.values().get(entry.parameters.indexOf(placeholder.group(1)));
+        return placeholder.group(2) == null ? value.toString() : placeholder.group(value.equals(1L) ? 2 : 3);
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.text;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A message whose words are not chosen yet: a key of the {@link Catalogue}, and a value for each of its parameters.
+ * Code selects texts by key and arguments; {@link #toString} chooses the words.
+ *
+ * <p>A value is a {@code Long}, a {@code String} or another text. A string may come from the code under test, so it is
+ * only ever inserted, never interpreted.
+ */
+public final class Text {
+    /** The pattern of a key with this prefix stands between any number of values. */
+    static final String JOIN = "text.join.";
+
+    static final String SENTENCE = "text.sentence";
+    static final String CAPITALIZED = "text.capitalized";
+    private static final String OWN_KEYS = "text.";
+
+    /** No words at all. Joined texts leave it out. */
+    public static final Text EMPTY = concat();
+
+    private final String key;
+    private final List<Object> values;
+
+    private Text(String key, Object[] values) {
+        Object[] copy = new Object[values.length];
+        Arrays.setAll(copy, i -> snapshotOf(values[i]));
+        this.key = key;
+        this.values = Arrays.asList(copy);
+    }
+
+    private static Object snapshotOf(Object value) {
+        if (value instanceof Long || value instanceof Text) {
+            return value;
+        }
+        return value instanceof Integer number ? (Object) number.longValue() : String.valueOf(value);
+    }
+
+    /**
+     * The message {@code key}, with values in the order of its parameters. Whole numbers and texts are kept; other
+     * values become strings.
+     */
+    public static Text of(String key, Object... values) {
+        return new Text(key, values);
+    }
+
+    /** The words of the message {@code key}, for output that nothing examines or stores. */
+    public static String format(String key, Object... values) {
+        return of(key, values).toString();
+    }
+
+    /** Words that are not in the catalogue: a name, or a sentence of an instructor or of the code under test. */
+    public static Text verbatim(Object words) {
+        return of("text.verbatim", words);
+    }
+
+    /** The sentences, one after the other. */
+    public static Text sentences(Text... sentences) {
+        return sentences(List.of(sentences));
+    }
+
+    /** The sentences, one after the other. */
+    public static Text sentences(Collection<Text> sentences) {
+        return join("text.join.sentences", sentences);
+    }
+
+    /** The items, separated by commas. */
+    public static Text list(Collection<?> items) {
+        return join("text.join.comma", items);
+    }
+
+    /** The parts without anything between them. */
+    public static Text concat(Object... parts) {
+        return join("text.join.nothing", Arrays.asList(parts));
+    }
+
+    /** The items, with the message {@code separator} between them. Its key begins with {@code text.join.}. */
+    public static Text join(String separator, Collection<?> items) {
+        return new Text(
+                separator,
+                items.stream()
+                        .filter(item -> !(item instanceof Text text && text.isEmpty()))
+                        .toArray());
+    }
+
+    /** This text with a full stop, unless it is empty or already ends like a sentence. */
+    public Text asSentence() {
+        return isEmpty() || key.equals(SENTENCE) ? this : of(SENTENCE, this);
+    }
+
+    /** This text, beginning with a capital letter. */
+    public Text capitalized() {
+        return isEmpty() ? this : of(CAPITALIZED, this);
+    }
+
+    /** Whether this text joins nothing. */
+    public boolean isEmpty() {
+        return values.isEmpty() && key.startsWith(JOIN);
+    }
+
+    /** The key in the catalogue. */
+    public String key() {
+        return key;
+    }
+
+    List<Object> values() {
+        return values;
+    }
+
+    /** This message and those in its values, in this order, without the ones that only join or wrap others. */
+    public Stream<Text> parts() {
+        Stream<Text> inner =
+                values.stream().flatMap(value -> value instanceof Text text ? text.parts() : Stream.empty());
+        return key.startsWith(OWN_KEYS) ? inner : Stream.concat(Stream.of(this), inner);
+    }
+
+    /** Whether one of the {@link #parts} is the message {@code partKey}. */
+    public boolean has(String partKey) {
+        return parts().anyMatch(part -> part.key.equals(partKey));
+    }
+
+    /** The rules of the handouts that the catalogue names for this message, for example {@code 1A.9}. */
+    public List<String> rules() {
+        return Catalogue.entry(key).rules();
+    }
+
+    /** The numbers and strings of all {@link #parts}. The items of a list all have the name of the list. */
+    public List<Argument> arguments() {
+        List<Argument> arguments = new ArrayList<>();
+        addArguments(Optional.empty(), arguments);
+        return arguments;
+    }
+
+    private void addArguments(Optional<String> outerName, List<Argument> arguments) {
+        for (int i = 0; i < values.size(); i++) {
+            Optional<String> name = key.startsWith(OWN_KEYS)
+                    ? outerName
+                    : Optional.of(Catalogue.entry(key).parameters().get(i));
+            if (values.get(i) instanceof Text text) {
+                text.addArguments(name, arguments);
+            } else if (name.isPresent()) {
+                arguments.add(Argument.of(name.get(), values.get(i)));
+            }
+        }
+    }
+
+    /** This text with no string and no list longer than {@code limit}: the code under test can make them very long. */
+    public Text limitedTo(int limit) {
+        return new Text(
+                key,
+                values.stream().limit(limit).map(value -> limited(value, limit)).toArray());
+    }
+
+    private static Object limited(Object value, int limit) {
+        if (value instanceof String string && string.length() > limit) {
+            return string.substring(0, limit) + " …";
+        }
+        return value instanceof Text text ? text.limitedTo(limit) : value;
+    }
+
+    /** In JSON, a text is an array of its key and its values. */
+    @JsonValue
+    List<Object> toJson() {
+        return Stream.concat(Stream.of(key), values.stream()).toList();
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Text fromJson(List<?> array) {
+        String key = String.valueOf(array.get(0));
+        Object[] values = array.stream()
+                .skip(1)
+                .map(value -> value instanceof List<?> inner ? fromJson(inner) : value)
+                .toArray();
+        if (!Catalogue.accepts(key, values.length)) {
+            throw new IllegalArgumentException("the catalogue has no such message");
+        }
+        return of(key, values);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Text text && key.equals(text.key) && values.equals(text.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * key.hashCode() + values.hashCode();
+    }
+
+    /** The words. */
+    @Override
+    public String toString() {
+        return Catalogue.words(this);
+    }
+}
