@@ -5,6 +5,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.mutants.BadPatchException;
+import io.multiraft.grader.mutants.HintEvaluation;
 import io.multiraft.grader.mutants.MutantEvaluation;
 import io.multiraft.grader.mutants.MutantReport;
 import io.multiraft.grader.mutants.MutantReport.MutantResult;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -53,6 +55,11 @@ final class MutantsCommand implements Callable<Integer> {
 
     @Option(names = "--variants", description = "Evaluate correct variants instead of mutants.")
     private boolean variants;
+
+    @Option(
+            names = "--hints",
+            description = "Check instead that the first hint for each mutant cites a rule that it breaks.")
+    private boolean hints;
 
     @Option(
             names = "--dir",
@@ -88,6 +95,9 @@ final class MutantsCommand implements Callable<Integer> {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
             throw new IllegalArgumentException("--schedules and --jobs must be positive");
         }
+        if (hints && variants) {
+            throw new IllegalArgumentException("variants get no hints: use only one of --hints and --variants");
+        }
         List<PatchRepository.Entry> entries =
                 new PatchRepository(folder == null ? defaultFolder() : folder).select(targets);
         if (list) {
@@ -96,6 +106,9 @@ final class MutantsCommand implements Callable<Integer> {
         int threads = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         try (PatchRunner runner = new PatchRunner(
                 LabHome.path(), seed, schedules == null ? 0 : schedules, Math.min(threads, entries.size()))) {
+            if (hints) {
+                return evaluateHints(runner, entries);
+            }
             return variants ? evaluateVariants(runner, entries) : evaluateMutants(runner, entries);
         }
     }
@@ -157,6 +170,26 @@ final class MutantsCommand implements Callable<Integer> {
             case BAD_PATCH -> pathOfPatch(mutant.lab(), mutant.id()) + " " + mutant.reason();
         };
         print(mutant.status(), mutant.lab(), mutant.id(), mutant.schedules(), mutant.seconds(), details);
+    }
+
+    private int evaluateHints(PatchRunner runner, List<PatchRepository.Entry> entries) {
+        long startNanos = System.nanoTime();
+        HintEvaluation.Report report = new HintEvaluation.Report(
+                runner.evaluateAll(entries, entry -> HintEvaluation.evaluate(runner, entry), this::print));
+        write(report);
+        printSummary(
+                startNanos,
+                Stream.of(HintEvaluation.Fit.values())
+                        .map(fit -> fit + " " + report.count(fit))
+                        .collect(Collectors.joining(", ")));
+        return report.meetsGoal() ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    private void print(HintEvaluation.Result result) {
+        String hint =
+                result.hint() == null ? "" : "; " + result.hint() + " cites " + result.cites() + " in " + result.test();
+        printLine(String.format(
+                "%-11s %-44s breaks %s%s", result.fit(), result.lab() + "/" + result.id(), result.rules(), hint));
     }
 
     // ---- variants -------------------------------------------------------------------------------------------------

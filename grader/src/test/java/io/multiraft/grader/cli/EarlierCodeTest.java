@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.compat.Releases;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -33,9 +34,9 @@ class EarlierCodeTest {
         ImplementationChoice skeleton = ImplementationChoice.all(
                 Releases.unpack(release, "code", folder).resolve("skeleton").toString());
         assertThat(new LayerCompiler(folder)
-                        .compile(skeleton, Layer.usedBy("lab4"))
+                        .compile(skeleton, LabDescription.named("lab4").layers())
                         .layers())
-                .hasSameSizeAs(Layer.usedBy("lab4"));
+                .hasSameSizeAs(LabDescription.named("lab4").layers());
     }
 
     @ParameterizedTest

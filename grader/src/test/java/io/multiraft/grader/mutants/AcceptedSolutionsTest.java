@@ -3,6 +3,7 @@ package io.multiraft.grader.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.BytecodeScanner;
 import io.multiraft.grader.load.BytecodeScanner.Findings;
 import io.multiraft.grader.load.CompiledPackage;
@@ -63,7 +64,7 @@ class AcceptedSolutionsTest {
     private List<CompiledPackage> compile(Entry entry, Map<Path, String> changedFiles) throws IOException {
         Path classes = folder.resolve(entry.lab() + "-" + entry.id());
         List<CompiledPackage> packages = new ArrayList<>();
-        for (Layer layer : Layer.usedBy(entry.lab())) {
+        for (Layer layer : LabDescription.named(entry.lab()).layers()) {
             CompiledPackage original = compile("reference", layer);
             copyMissingFiles(Path.of(original.folder()), classes);
             packages.add(new CompiledPackage(classes.toString(), original.packageName()));

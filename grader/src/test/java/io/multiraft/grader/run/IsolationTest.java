@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.harness.StoreWrapper;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.isolation.RecordedSubmission;
@@ -16,7 +17,6 @@ import io.multiraft.grader.isolation.ReplayedSubmission;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvStoreFactory;
@@ -55,7 +55,9 @@ class IsolationTest {
 
     private static CompiledLayers reference(TestCase test) {
         return new LayerCompiler(Path.of(System.getProperty("lab.home")))
-                .compile(ImplementationChoice.all("reference"), Layer.usedBy(test.lab()));
+                .compile(
+                        ImplementationChoice.all("reference"),
+                        LabDescription.named(test.lab()).layers());
     }
 
     private static TestCase test(String name) {

@@ -23,10 +23,16 @@ import java.util.regex.Pattern;
  * @param source origin of the bug, for example a section of the Raft paper, or an issue in the form {@code
  *     repository#number}; may be empty
  * @param step step of the changed code; may be empty
+ * @param rules the rules of the handouts that a mutant breaks, for example {@code 1A.9}; may be empty
  * @param changes changes of each file
  */
 public record PatchFile(
-        String description, Set<Property> expected, String source, String step, List<UnifiedDiffFile> changes) {
+        String description,
+        Set<Property> expected,
+        String source,
+        String step,
+        List<String> rules,
+        List<UnifiedDiffFile> changes) {
 
     /** Purpose of a patch. */
     public enum Kind {
@@ -37,7 +43,7 @@ public record PatchFile(
     }
 
     private static final Pattern SEPARATORS = Pattern.compile("[\\s,]+");
-    private static final Pattern HEADER_LINE = Pattern.compile("(bug|variant|expected|source|step):(.*)");
+    private static final Pattern HEADER_LINE = Pattern.compile("(bug|variant|expected|source|step|rules):(.*)");
 
     /**
      * Reads a patch from {@code file}.
@@ -62,6 +68,10 @@ public record PatchFile(
                 kind == Kind.MUTANT ? properties(required(header, "expected")) : EnumSet.noneOf(Property.class),
                 header.getOrDefault("source", ""),
                 header.getOrDefault("step", ""),
+                SEPARATORS
+                        .splitAsStream(header.getOrDefault("rules", ""))
+                        .filter(rule -> !rule.isEmpty())
+                        .toList(),
                 diff.getFiles());
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.mutants;
 
 import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.CompiledPackage;
@@ -84,7 +85,7 @@ final class PatchedReference {
     }
 
     private List<SourceTree> originals(String lab) {
-        return Layer.usedBy(lab).stream()
+        return LabDescription.named(lab).layers().stream()
                 .map(layer -> SourceTree.of(home, "reference", layer))
                 .distinct()
                 .toList();
@@ -201,7 +202,7 @@ final class PatchedReference {
             throw new BadPatchException("changes " + name + ", which is outside the reference and the given code");
         }
         if (originals(lab).stream().noneMatch(original -> file.startsWith(original.folder()))
-                && Layer.usedBy(lab).stream().noneMatch(layer -> isGiven(file, layer))) {
+                && LabDescription.named(lab).layers().stream().noneMatch(layer -> isGiven(file, layer))) {
             throw new BadPatchException("changes " + name + ", which is not part of this lab or an earlier one");
         }
         return file;

@@ -2,23 +2,23 @@
 package io.multiraft.grader.check;
 
 import io.multiraft.grader.check.history.ExplainedHistory;
+import io.multiraft.grader.text.Text;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A run has violated a property. The message states the facts: which server, in which term, at which index. */
+/**
+ * A run has violated a property. The labs' own checks state the facts with a {@link Text}; an instructor's tests may
+ * use plain sentences.
+ */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final Property property;
+    private final transient Finding finding;
     private final Property alsoViolated;
     private transient ExplainedHistory history;
 
-    private static String asSentence(String text) {
-        return text.isEmpty() || ".?!…".indexOf(text.charAt(text.length() - 1)) >= 0 ? text : text + ".";
-    }
-
     /** A violation of {@code property}; {@code facts} are whole sentences. The last one need not end with a period. */
-    public Violation(Property property, String facts) {
+    public Violation(Property property, Text facts) {
         this(property, null, facts);
     }
 
@@ -27,27 +27,56 @@ public final class Violation extends RuntimeException {
      *
      * @param alsoViolated the other property; null if there is none
      */
-    public Violation(Property property, Property alsoViolated, String facts) {
-        super(asSentence(facts));
-        this.property = property;
+    public Violation(Property property, Property alsoViolated, Text facts) {
+        this.finding = new Finding(property, facts.asSentence());
         this.alsoViolated = alsoViolated;
+    }
+
+    /** Like {@link #Violation(Property, Text)}, with words that are not in the catalogue. */
+    public Violation(Property property, String facts) {
+        this(property, null, facts);
+    }
+
+    /** Like {@link #Violation(Property, Property, Text)}, with words that are not in the catalogue. */
+    public Violation(Property property, Property alsoViolated, String facts) {
+        this(property, alsoViolated, Text.verbatim(facts));
     }
 
     /**
      * Does nothing if {@code holds}, and throws a violation otherwise.
      *
-     * @param facts called only if there is a violation, because composing the message takes longer than most checks
+     * @param facts called only if there is a violation
      * @throws Violation of {@code property} if {@code holds} is false
      */
+    public static void require(boolean holds, Property property, Supplier<Text> facts) {
+        require(holds, property, null, facts);
+    }
+
+    /** Like the method above; {@code alsoViolated} is another property that the same event has violated, or null. */
+    public static void require(boolean holds, Property property, Property alsoViolated, Supplier<Text> facts) {
+        if (!holds) {
+            throw new Violation(property, alsoViolated, facts.get());
+        }
+    }
+
+    /** Like {@link #require(boolean, Property, Supplier)}, with words that are not in the catalogue. */
     public static void unless(boolean holds, Property property, Supplier<String> facts) {
         unless(holds, property, null, facts);
     }
 
-    /** Like the method above; {@code alsoViolated} is another property that the same event has violated, or null. */
+    /** Like {@link #require(boolean, Property, Property, Supplier)}, with words that are not in the catalogue. */
     public static void unless(boolean holds, Property property, Property alsoViolated, Supplier<String> facts) {
-        if (!holds) {
-            throw new Violation(property, alsoViolated, facts.get());
-        }
+        require(holds, property, alsoViolated, () -> Text.verbatim(facts.get()));
+    }
+
+    /** What was found. */
+    public Finding finding() {
+        return finding;
+    }
+
+    @Override
+    public String getMessage() {
+        return finding.facts().toString();
     }
 
     /** Attaches the history of client operations whose results contradict each other. */
@@ -58,7 +87,7 @@ public final class Violation extends RuntimeException {
 
     /** The property that was violated. */
     public Property property() {
-        return property;
+        return finding.property();
     }
 
     /** Another property that the same event has violated; empty if there is none. */

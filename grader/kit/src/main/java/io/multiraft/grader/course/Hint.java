@@ -1,66 +1,136 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 
 /**
- * A hint in three levels, from a question to the method that should be examined.
+ * A hint in three levels, from a question to the method that should be examined. It is a table in a file of {@link
+ * Hints}. Its words are in the catalogue: {@code ID.question}, {@code ID.rule} and {@code ID.check}.
  *
- * @param property violated property; null if the hint explains how to begin a step
- * @param where labs, steps and tests to which the hint applies; null if it applies everywhere
- * @param messageContains the hint applies only if the message of the failure contains one of these phrases, ignoring
- *     case; null if the message does not matter
- * @param question a question that makes students think about the cause
- * @param rule the rule that the code must follow
- * @param paper place in the Raft paper that contains the rule; null if there is none
- * @param handout a rule of the handout, for example {@code 1A 9} for rule 9 of step 1A; or a section, for example
- *     {@code docs/lab1-raft.md#…}
- * @param method the method to look at, for example {@code RaftNode.requestVote}; null if the failure itself names the
- *     place
- * @param check what students should check in this method
+ * <p>The hint applies to a finding that meets all of the following conditions that the table has:
+ *
+ * <ul>
+ *   <li>{@code property}: the finding violates this property;
+ *   <li>{@code kinds}: its facts contain one of these messages;
+ *   <li>{@code rules}: all rules that it may break are among these, and there is at least one;
+ *   <li>{@code arguments}: it has arguments with these names and values;
+ *   <li>{@code in}: it occurred in one of these labs, steps or tests.
+ * </ul>
+ *
+ * A table with {@code begins} explains how to begin that step instead.
+ *
+ * @param id for example {@code hints-lab1.voted-twice}
  */
-public record Hint(
-        Property property,
-        @JsonProperty("in") List<String> where,
-        List<String> messageContains,
-        String question,
-        String rule,
-        String paper,
-        String handout,
-        String method,
-        String check) {
+public record Hint(String id, JsonNode table) {
 
     /** Number of levels. */
     public static final int LEVELS = 3;
 
-    boolean appliesTo(Property violated, String step, String test, String message) {
-        return property == violated
-                && (messageContains == null
-                        || messageContains.stream().anyMatch(words -> containsIgnoringCase(message, words)))
-                && (where == null
-                        || where.contains(test)
-                        || where.contains(step)
-                        || where.contains(LabStep.named(step).lab()));
+    boolean isFallback() {
+        return table.path("fallback").asBoolean();
     }
 
-    private static boolean containsIgnoringCase(String text, String words) {
-        return text.toLowerCase(Locale.ROOT).contains(words.toLowerCase(Locale.ROOT));
+    boolean begins(LabStep step) {
+        return table.path("begins").asText().equals(step.name());
     }
 
-    /** The rule, and where the paper and the handout explain it. */
-    public String ruleWithReferences() {
-        return rule + " See " + (paper == null ? "" : "the Raft paper (" + paper + ") and ") + handoutReference() + ".";
+    boolean appliesTo(Finding finding, LabStep step, String test) {
+        return !table.has("begins")
+                && property().map(finding.property()::equals).orElse(true)
+                && (kinds().isEmpty() || kinds().stream().anyMatch(finding.facts()::has))
+                && (rules().isEmpty() || (!finding.rules().isEmpty() && rules().containsAll(finding.rules())))
+                && table.path("arguments").properties().stream()
+                        .allMatch(argument -> hasArgument(
+                                finding, argument.getKey(), argument.getValue().asText()))
+                && (where().isEmpty() || where().stream().anyMatch(List.of(test, step.name(), step.lab())::contains))
+                && (!table.has("messageContains")
+                        || strings("messageContains").stream()
+                                .anyMatch(words -> finding.facts()
+                                        .toString()
+                                        .toLowerCase(java.util.Locale.ROOT)
+                                        .contains(words.toLowerCase(java.util.Locale.ROOT))));
     }
 
-    private String handoutReference() {
-        if (handout.startsWith("docs/")) {
-            return handout;
-        }
-        String[] stepAndRule = handout.split(" ", 2);
-        LabStep step = LabStep.named(stepAndRule[0]);
-        return "rule " + stepAndRule[1] + " of step " + step.name() + " in " + step.handout();
+    private static boolean hasArgument(Finding finding, String name, String value) {
+        return finding.facts().arguments().stream()
+                .anyMatch(argument -> argument.name().equals(name)
+                        && argument.value().toString().equals(value));
+    }
+
+    Optional<Property> property() {
+        return string("property").map(Property::valueOf);
+    }
+
+    List<String> kinds() {
+        return strings("kinds");
+    }
+
+    List<String> rules() {
+        return strings("rules");
+    }
+
+    List<String> where() {
+        return strings("in");
+    }
+
+    /**
+     * The rules that the hint cites, for example {@code 1A.9}. It cites several if it explains how to tell several
+     * causes apart, and none if it does not know the cause.
+     */
+    public List<String> cites() {
+        return strings(table.has("cites") ? "cites" : "rules");
+    }
+
+    /** A section of the manual to read, for example {@code docs/lab1-raft.md#elections}. */
+    Optional<String> section() {
+        return string("section");
+    }
+
+    /** The method to look at, for example {@code RaftNode.requestVote}; empty if the hint knows none. */
+    public Optional<String> method() {
+        return string("method");
+    }
+
+    /** The first level: a question that makes students think about the cause. */
+    public Text question() {
+        return Text.of(id + ".question");
+    }
+
+    /** The second level: the rule that the code must follow, and where the paper and the handout explain it. */
+    public Text ruleWithReferences() {
+        List<Text> places = new ArrayList<>();
+        string("paper").ifPresent(paper -> places.add(Text.of("course.in-paper", paper)));
+        cites().stream().map(Hint::placeOf).distinct().forEach(places::add);
+        section().map(Text::verbatim).ifPresent(places::add);
+        return Text.sentences(
+                Text.of(id + ".rule"),
+                places.isEmpty() ? Text.EMPTY : Text.of("course.see", Text.join("text.join.and", places)));
+    }
+
+    private static Text placeOf(String rule) {
+        String[] stepAndNumber = rule.split("\\.", 2);
+        LabStep step = LabStep.named(stepAndNumber[0]);
+        return stepAndNumber[1].matches("\\d+")
+                ? Text.of("course.in-handout", stepAndNumber[1], step.name(), step.handout())
+                : Text.verbatim(step.handout());
+    }
+
+    /** The third level: what students should check, in the {@link #method} if there is one. */
+    public Text check() {
+        return Text.of(id + ".check");
+    }
+
+    private Optional<String> string(String key) {
+        return Optional.ofNullable(table.get(key)).map(JsonNode::asText);
+    }
+
+    private List<String> strings(String key) {
+        return LabDescription.strings(table.path(key)).toList();
     }
 }

@@ -1,52 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.multiraft.grader.check.Property;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import io.multiraft.grader.check.Finding;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
- * All hints for students. They are in the file {@code hints.json}; if several hints apply to a failure, the first one
- * is used.
+ * All hints for students. Each lab has a resource like {@code hints-lab1.toml}, and {@code hints.toml} has those for
+ * mistakes that are possible in all labs.
  */
 public final class Hints {
-    private static final List<Hint> ALL = read();
+    private static final String GENERAL = "hints";
+
+    private static final Map<String, List<Hint>> FILES = new ConcurrentHashMap<>();
 
     private Hints() {}
 
-    private static List<Hint> read() {
-        try (InputStream file = Hints.class.getResourceAsStream("hints.json")) {
-            return List.of(new ObjectMapper().readValue(file, Hint[].class));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static Stream<Hint> file(String name) {
+        return FILES.computeIfAbsent(name, Hints::read).stream();
     }
 
-    static List<Hint> all() {
-        return ALL;
+    private static List<Hint> read(String name) {
+        return LabDescription.readToml(Hints.class.getResource(name + ".toml")).properties().stream()
+                .map(table -> new Hint(name + "." + table.getKey(), table.getValue()))
+                .toList();
+    }
+
+    /** The general hints, those of {@code lab}, those of the labs before it, and the general fallbacks. */
+    private static Stream<Hint> upTo(String lab) {
+        return Streams.concat(
+                file(GENERAL).filter(hint -> !hint.isFallback()),
+                Lists.reverse(LabDescription.ALL).stream()
+                        .map(LabDescription::name)
+                        .dropWhile(name -> !name.equals(lab))
+                        .flatMap(name -> file(GENERAL + "-" + name)),
+                file(GENERAL).filter(Hint::isFallback));
+    }
+
+    static Stream<Hint> all() {
+        return upTo(LabDescription.ALL.get(LabDescription.ALL.size() - 1).name());
+    }
+
+    /** The hint with this id, if there is one. */
+    public static Optional<Hint> withId(String id) {
+        return all().filter(hint -> hint.id().equals(id)).findFirst();
     }
 
     /** The hint that explains how to begin {@code step}. */
     public static Hint forStep(String step) {
-        return first(null, step, null, "");
-    }
-
-    /**
-     * Returns the hint for a violation of {@code property} in the given test and step.
-     *
-     * @param message message of the failure; may be null
-     */
-    public static Hint forFailure(Property property, String step, String test, String message) {
-        return first(property, step, test, message == null ? "" : message);
-    }
-
-    private static Hint first(Property property, String step, String test, String message) {
-        return ALL.stream()
-                .filter(hint -> hint.appliesTo(property, step, test, message))
+        LabStep begun = LabStep.named(step);
+        return upTo(begun.lab())
+                .filter(hint -> hint.begins(begun))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("there is no hint for " + property + " in step " + step));
+                .orElseGet(() -> withId("hints.begin").orElseThrow());
+    }
+
+    /** The first hint that applies to {@code finding} in the given step and test. The last one admits that it knows no cause. */
+    public static Hint forFinding(Finding finding, String step, String test) {
+        LabStep failed = LabStep.named(step);
+        return upTo(failed.lab())
+                .filter(hint -> hint.appliesTo(finding, failed, test))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The hint for a failure of which only the property and the words are known. */
+    public static Hint forFailure(
+            io.multiraft.grader.check.Property property, String step, String test, String message) {
+        return forFinding(new Finding(property, io.multiraft.grader.text.Text.verbatim(message)), step, test);
     }
 }

@@ -28,7 +28,7 @@ public sealed interface ClientEvent extends TraceEvent {
 
         /** The result without the command. */
         public String resultText() {
-            return ResultText.of(result);
+            return ResultText.of(result).toString();
         }
     }
 }

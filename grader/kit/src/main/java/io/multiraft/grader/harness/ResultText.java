@@ -2,6 +2,7 @@
 package io.multiraft.grader.harness;
 
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.raft.ReadIndex;
 
@@ -10,33 +11,36 @@ public final class ResultText {
     private ResultText() {}
 
     /** Describes {@code result} in a few words. */
-    public static String of(Object result) {
+    public static Text of(Object result) {
         if (result instanceof KvResult.Found found) {
-            return FieldText.of(found.value());
+            return Text.of("result.value", FieldText.of(found.value()));
         } else if (result instanceof KvResult.Done) {
-            return "done";
+            return Text.of("result.done");
         } else if (result instanceof KvResult.NoSuchKey) {
-            return "no such key";
+            return Text.of("result.no-such-key");
         } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return "too large: the limit is " + tooLarge.limitBytes() + " bytes";
+            return Text.of("result.too-large", tooLarge.limitBytes());
         } else if (result instanceof KvResult.GaveUp gaveUp) {
-            return "gave up: " + gaveUp.reason();
+            return Text.of("result.gave-up", gaveUp.reason());
         } else if (result instanceof ConfigResult.Changed changed) {
-            return "version " + changed.version();
+            return Text.of("result.version", changed.version());
         } else if (result instanceof ConfigResult.Found found) {
-            return "version " + found.config().version() + ": " + found.config().buckets();
+            return Text.of(
+                    "result.config", found.config().version(), found.config().buckets());
         } else if (result instanceof ConfigResult.NoSuchVersion) {
-            return "no such version";
+            return Text.of("result.no-such-version");
         } else if (result instanceof ConfigResult.Refused refused) {
-            return "refused: " + refused.message();
+            return Text.of("result.refused", refused.message());
         } else if (result instanceof ConfigResult.GaveUp gaveUp) {
-            return "gave up: " + gaveUp.reason();
+            return Text.of("result.gave-up", gaveUp.reason());
         } else if (result instanceof ReadIndex.Ready ready) {
-            return "the read index " + ready.index();
+            return Text.of("result.read-index", ready.index());
         } else if (result instanceof ReadIndex.NotLeader notLeader) {
-            return "NotLeader with "
-                    + notLeader.leaderHint().map(leader -> "the hint " + leader).orElse("no hint");
+            return notLeader
+                    .leaderHint()
+                    .map(leader -> Text.of("result.not-leader", leader))
+                    .orElse(Text.of("result.not-leader-without-hint"));
         }
-        return String.valueOf(result);
+        return Text.verbatim(result);
     }
 }

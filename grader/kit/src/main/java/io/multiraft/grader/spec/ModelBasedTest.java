@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.function.Consumer;
  * @param <S> the type of a step
  */
 public abstract class ModelBasedTest<S> {
-    private final List<String> transcript = new ArrayList<>();
+    private final List<Text> transcript = new ArrayList<>();
 
     /**
      * Executes the steps, and compares the code under test with its specification.
@@ -25,26 +27,42 @@ public abstract class ModelBasedTest<S> {
      */
     public abstract void execute(List<S> steps);
 
-    /** What has happened so far: a sentence for each step that had an effect. */
-    public final List<String> transcript() {
+    /** What has happened so far: a sentence for each step that had an effect. The list may be changed. */
+    public final List<Text> sentences() {
         return transcript;
     }
 
+    /** The words of {@link #sentences}. */
+    public final List<String> transcript() {
+        return Lists.transform(transcript, Text::toString);
+    }
+
     /** Adds a sentence to the transcript and to the trace. */
-    protected final void record(String sentence) {
+    protected final void record(Text sentence) {
         transcript.add(sentence);
         trace(sentence);
     }
 
-    private void trace(String sentence) {
+    /** Like {@link #record(Text)}, with words that are not in the catalogue. */
+    protected final void record(String sentence) {
+        record(Text.verbatim(sentence));
+    }
+
+    private void trace(Text sentence) {
         simulation().ifPresent(simulation -> simulation.recordTestStep(sentence));
     }
 
     /** Adds a sentence to the transcript, and returns a function that replaces it when more details are known. */
-    protected final Consumer<String> recordPreliminary(String sentence) {
+    protected final Consumer<Text> recordPreliminary(Text sentence) {
         int position = transcript.size();
         record(sentence);
         return exact -> transcript.set(position, transcript.get(position).replace(sentence, exact));
+    }
+
+    /** Like {@link #recordPreliminary(Text)}, with words that are not in the catalogue. */
+    protected final Consumer<String> recordPreliminary(String sentence) {
+        Consumer<Text> correction = recordPreliminary(Text.verbatim(sentence));
+        return exact -> correction.accept(Text.verbatim(exact));
     }
 
     /**
@@ -52,16 +70,21 @@ public abstract class ModelBasedTest<S> {
      * only says that time passes.
      */
     protected final void recordWait(long millis, Runnable wait) {
-        Consumer<String> sentence = recordPreliminary("Time passes.");
+        Consumer<Text> sentence = recordPreliminary(Text.of("spec.time-passes"));
         wait.run();
-        sentence.accept(millis + " ms pass.");
+        sentence.accept(Text.of("spec.time-passed", millis));
     }
 
     /** Adds a sentence about the result of the step that was recorded last. */
-    protected final void recordResult(String sentence) {
+    protected final void recordResult(Text sentence) {
         int last = transcript.size() - 1;
-        transcript.set(last, transcript.get(last) + " " + sentence);
+        transcript.set(last, Text.sentences(transcript.get(last), sentence));
         trace(sentence);
+    }
+
+    /** Like {@link #recordResult(Text)}, with words that are not in the catalogue. */
+    protected final void recordResult(String sentence) {
+        recordResult(Text.verbatim(sentence));
     }
 
     /**
@@ -69,7 +92,7 @@ public abstract class ModelBasedTest<S> {
      */
     protected final boolean removeRepetition(int count) {
         int start = transcript.size() - count;
-        List<String> last = transcript.subList(start, transcript.size());
+        List<Text> last = transcript.subList(start, transcript.size());
         boolean isRepetition = Collections.indexOfSubList(transcript, last) < start;
         if (isRepetition) {
             last.clear();

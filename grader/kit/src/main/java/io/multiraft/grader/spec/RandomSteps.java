@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +56,7 @@ public final class RandomSteps<S> {
         if (failure.isPresent()) {
             throw new Violation(
                     Property.DETERMINISM,
-                    "The same steps failed in one execution and passed in another one."
-                            + " Look for state outside of the node, such as a static field. The failure was: "
-                            + failure.get().getMessage());
+                    Text.of("spec.fails-sometimes", failure.get().getMessage()));
         }
     }
 

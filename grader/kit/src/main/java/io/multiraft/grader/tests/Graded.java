@@ -26,8 +26,14 @@ public @interface Graded {
     /** The points that a passed test earns. */
     int points();
 
-    /** What the test checks, as a sentence without a full stop. */
-    String title();
+    /**
+     * What the test checks, as a sentence without a full stop. The labs' own tests have theirs in the catalogue, under
+     * a key like {@code lab1.test.NAME}.
+     */
+    String title() default "";
+
+    /** The rules of the handout that the test checks directly, for example {@code "1A.9 1A.11"}. */
+    String rules() default "";
 
     /** Number of runs. */
     int runs() default 1;

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import java.util.Optional;
 
@@ -25,12 +26,16 @@ public final class PendingResult<R> {
         return Optional.ofNullable(result);
     }
 
-    /** The result in a few words, or "no result". */
+    /** The result in a few words, or that there is none. */
+    public Text text() {
+        if (result instanceof KvResult.GaveUp gaveUp) {
+            return Text.of("result.gave-up-because", gaveUp.reason());
+        }
+        return result == null ? Text.of("result.none") : ResultText.of(result);
+    }
+
     @Override
     public String toString() {
-        if (result instanceof KvResult.GaveUp gaveUp) {
-            return "GaveUp with the reason \"" + gaveUp.reason() + '"';
-        }
-        return result == null ? "no result" : ResultText.of(result);
+        return text().toString();
     }
 }

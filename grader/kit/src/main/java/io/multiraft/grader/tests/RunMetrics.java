@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class RunMetrics {
     private long virtualMicros;
     private long traceHash;
     private Schedule schedule;
-    private List<String> transcript = List.of();
+    private List<Text> transcript = List.of();
     private Simulation lastSimulation;
 
     /** Starts a new run. */
@@ -52,7 +53,7 @@ public final class RunMetrics {
     }
 
     /** Sets the description of the current run. The list may still grow while the run continues. */
-    void setTranscript(List<String> newTranscript) {
+    void setTranscript(List<Text> newTranscript) {
         transcript = newTranscript;
     }
 
@@ -105,8 +106,13 @@ public final class RunMetrics {
      * What has happened in the last run, with one sentence for each event; empty if the test does not describe its
      * runs.
      */
-    public List<String> transcript() {
+    public List<Text> sentences() {
         return transcript;
+    }
+
+    /** The words of {@link #sentences}. */
+    public List<String> transcript() {
+        return transcript.stream().map(Text::toString).toList();
     }
 
     /** Virtual time of the latest simulation in the last run; 0 if there is none. */

@@ -6,6 +6,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -52,26 +53,36 @@ public abstract class SystemUnderTest {
         return Duration.ofNanos(simulation.nowMicros() * 1_000);
     }
 
-    /** Fails the run unless {@code holds}; {@code message} says what must happen and what happened instead. */
+    /** Fails the run unless {@code holds}; {@code facts} say what must happen and what happened instead. */
+    public final void require(boolean holds, Property property, Text facts) {
+        require(holds, property, () -> facts);
+    }
+
+    /** Like {@link #require(boolean, Property, Text)}; {@code facts} is called only if the run fails. */
+    public final void require(boolean holds, Property property, Supplier<Text> facts) {
+        Violation.require(
+                holds,
+                property,
+                () -> Text.sentences(
+                        facts.get().asSentence(), property == Property.LIVENESS ? explainStall() : Text.EMPTY));
+    }
+
+    /** Like {@link #require(boolean, Property, Text)}, with words that are not in the catalogue. */
     public final void expect(boolean holds, Property property, String message) {
         expect(holds, property, () -> message);
     }
 
-    /** Like {@link #expect(boolean, Property, String)}; {@code message} is called only if the run fails. */
+    /** Like {@link #require(boolean, Property, Supplier)}, with words that are not in the catalogue. */
     public final void expect(boolean holds, Property property, Supplier<String> message) {
-        Violation.unless(holds, property, () -> {
-            String text = message.get();
-            String sentence = text + (text.endsWith(".") || text.endsWith("?") ? "" : ".");
-            return property == Property.LIVENESS ? sentence + " " + explainStall() : sentence;
-        });
+        require(holds, property, () -> Text.verbatim(message.get()));
     }
 
     /**
      * Sentences that help to explain why nothing happens: what the nodes did last and what they wait for, or their
      * state.
      */
-    String explainStall() {
-        return simulation.describeActivity(
+    Text explainStall() {
+        return simulation.activityOf(
                 simulation.nodes().stream().map(SimNode::address).toList());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.Implementations;
@@ -10,6 +11,7 @@ import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -79,7 +81,7 @@ public abstract class Trial {
 
     /** Registers the run's human-readable transcript. The caller may keep appending to the list during the run. */
     protected final void recordTranscript(List<String> transcript) {
-        context.metrics().setTranscript(transcript);
+        context.metrics().setTranscript(Lists.transform(transcript, Text::verbatim));
     }
 
     /**
@@ -90,7 +92,7 @@ public abstract class Trial {
         input.execute(
                 test -> {
                     test.simulation().ifPresent(this::addSimulation);
-                    recordTranscript(test.transcript());
+                    context.metrics().setTranscript(test.sentences());
                 },
                 isTraced());
     }

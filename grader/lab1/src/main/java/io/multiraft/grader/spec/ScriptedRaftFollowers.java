@@ -12,6 +12,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.RaftStep.AllReply;
 import io.multiraft.grader.spec.RaftStep.Reply;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
@@ -81,7 +82,7 @@ final class ScriptedRaftFollowers implements Observer {
     /** After a violation, makes the transcript say which replies the server has handled. */
     void correctTranscript() {
         repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
-        lastOmittedReply.ifPresent(reply -> test.transcript().add(positionOfOmittedReply, reply.get()));
+        lastOmittedReply.ifPresent(reply -> test.sentences().add(positionOfOmittedReply, Text.verbatim(reply.get())));
     }
 
     void reply(Reply step) {

@@ -8,6 +8,7 @@ import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
@@ -432,8 +433,8 @@ public class ServerGroup extends SystemUnderTest {
     }
 
     @Override
-    final String explainStall() {
-        return simulation.describeActivity(members);
+    final Text explainStall() {
+        return simulation.activityOf(members);
     }
 
     final String describeState() {

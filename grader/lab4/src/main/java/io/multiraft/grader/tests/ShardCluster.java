@@ -26,6 +26,7 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
@@ -383,7 +384,11 @@ public final class ShardCluster extends SystemUnderTest {
     }
 
     @Override
-    String explainStall() {
+    Text explainStall() {
+        return Text.verbatim(oldExplainStall());
+    }
+
+    private String oldExplainStall() {
         return describeState();
     }
 

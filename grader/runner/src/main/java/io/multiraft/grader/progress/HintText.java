@@ -31,12 +31,14 @@ public record HintText(String topic, List<String> levels, Optional<String> place
     }
 
     private static HintText of(Path home, String topic, Hint hint) {
-        Optional<String> place =
-                Optional.ofNullable(hint.method()).flatMap(method -> SourceMethods.locate(home, method));
-        String method = hint.method() == null
+        Optional<String> place = hint.method().flatMap(method -> SourceMethods.locate(home, method));
+        String method = hint.method().isEmpty()
                 ? ""
-                : "Look at " + hint.method()
+                : "Look at " + hint.method().get()
                         + place.map(found -> " (" + found + ")").orElse("") + ". ";
-        return new HintText(topic, List.of(hint.question(), hint.ruleWithReferences(), method + hint.check()), place);
+        return new HintText(
+                topic,
+                List.of(hint.question().toString(), hint.ruleWithReferences().toString(), method + hint.check()),
+                place);
     }
 }

@@ -3,12 +3,12 @@ package io.multiraft.grader.progress;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -73,7 +73,7 @@ public final class ProgressFile {
     /** A hash of the student's code that the tests of {@code lab} use; empty if there is none. */
     public static String sourceHash(Path home, String lab) {
         try {
-            return Layer.usedBy(lab).stream()
+            return LabDescription.named(lab).layers().stream()
                     .map(layer -> SourceTree.of(home, OWN_CODE, layer))
                     .distinct()
                     .map(SourceTree::hash)
@@ -131,7 +131,7 @@ public final class ProgressFile {
      * reference.
      */
     private static boolean isOwnCode(GradeReport.Lab lab) {
-        return Layer.usedBy(lab.lab()).stream()
+        return LabDescription.named(lab.lab()).layers().stream()
                 .filter(layer -> layer.belongsTo(lab.lab()))
                 .allMatch(layer -> OWN_CODE.equals(lab.layers().get(layer.label())));
     }

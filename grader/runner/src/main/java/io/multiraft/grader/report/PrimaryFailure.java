@@ -37,7 +37,7 @@ public final class PrimaryFailure {
     }
 
     /** Rank of a property: lower for rules that a single server breaks, higher for the consequences of such a bug. */
-    private static int distanceFromCause(Property property) {
+    public static int distanceFromCause(Property property) {
         if (property == null) {
             return 0;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -81,7 +82,7 @@ final class EarlierLabResults {
      * Whether this repository contains the reference solutions for {@code layer} and for all layers below it.
      */
     boolean hasReferenceSolutionsUpTo(Layer layer) {
-        return Layer.usedBy(layer.lab()).stream().allMatch(compiler::hasReference);
+        return LabDescription.named(layer.lab()).layers().stream().allMatch(compiler::hasReference);
     }
 
     /**

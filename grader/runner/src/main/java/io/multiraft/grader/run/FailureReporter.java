@@ -189,7 +189,9 @@ final class FailureReporter {
     private static String hint(Property property, TestCase test, String facts) {
         return property == null
                 ? null
-                : Hints.forFailure(property, test.step(), test.name(), facts).question();
+                : Hints.forFailure(property, test.step(), test.name(), facts)
+                        .question()
+                        .toString();
     }
 
     private Path folder() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -39,7 +40,7 @@ final class FaultyLayerFinder {
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
     String find(PlannedTest planned, Optional<RunInput> run) {
-        List<Layer> layers = Layer.usedBy(planned.test().lab());
+        List<Layer> layers = LabDescription.named(planned.test().lab()).layers();
         List<String> suspects = layers.stream()
                 .filter(layer -> !planned.choice().of(layer).equals(REFERENCE))
                 .map(Layer::label)
@@ -61,7 +62,7 @@ final class FaultyLayerFinder {
     /** Runs the test with {@code suspect} as the only layer under test. Returns whether it fails. */
     private boolean failsWithOnly(PlannedTest planned, Optional<RunInput> run, String suspect) {
         ImplementationChoice isolated = ImplementationChoice.all(REFERENCE);
-        List<Layer> layers = Layer.usedBy(planned.test().lab());
+        List<Layer> layers = LabDescription.named(planned.test().lab()).layers();
         for (Layer layer : layers) {
             isolated = layer.label().equals(suspect)
                     ? isolated.with(layer, planned.choice().of(layer))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -48,7 +48,11 @@ final class GradeReportBuilder {
         for (Grading.Tally tally : tallies) {
             String labName = tally.test().lab();
             firstTestByStep.putIfAbsent(tally.test().step(), tally.planned());
-            layersOf.computeIfAbsent(labName, lab -> tally.planned().choice().byLabel(Layer.usedBy(lab)));
+            layersOf.computeIfAbsent(
+                    labName,
+                    lab -> tally.planned()
+                            .choice()
+                            .byLabel(LabDescription.named(lab).layers()));
             testsByLab
                     .computeIfAbsent(tally.test().lab(), lab -> new LinkedHashMap<>())
                     .computeIfAbsent(tally.test().step(), step -> new ArrayList<>())

@@ -3,8 +3,8 @@ package io.multiraft.grader.run;
 
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -199,7 +199,8 @@ public final class Grading {
         TestCase test = planned.test();
         return planned.outcomeWithoutRun().orElse(null) instanceof RunOutcome.NotRun
                 ? List.of()
-                : compiler.unwrittenMethods(planned.choice(), Layer.usedBy(test.lab()), test.step());
+                : compiler.unwrittenMethods(
+                        planned.choice(), LabDescription.named(test.lab()).layers(), test.step());
     }
 
     /** Returns all slices in the order of the tests, and adds a tally for each test to {@code tallies}. */

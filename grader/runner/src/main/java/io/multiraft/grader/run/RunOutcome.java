@@ -3,9 +3,11 @@ package io.multiraft.grader.run;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,8 @@ import java.util.Optional;
     @JsonSubTypes.Type(RunOutcome.GraderError.class)
 })
 public sealed interface RunOutcome {
+    /** A longer message is cut off. */
+    int MAX_MESSAGE_LENGTH = 1_000;
 
     /** Totals over all runs, including the one that did not pass. */
     RunTotals totals();
@@ -78,6 +82,19 @@ public sealed interface RunOutcome {
 
     /** A property was violated. */
     sealed interface Failure extends RunOutcome {
+        /** What has happened. */
+        Text facts();
+
+        /** The violation as data. */
+        default Finding finding() {
+            return new Finding(property(), facts());
+        }
+
+        @Override
+        default String message() {
+            return singleLine(facts().toString());
+        }
+
         @Override
         default GradeReport.Status status() {
             return GradeReport.Status.FAILED;
@@ -88,13 +105,16 @@ public sealed interface RunOutcome {
      * A run violated a property. This run can be repeated.
      *
      * @param consequences properties that were violated as a consequence of the first violation
-     * @param message facts about the violation
      */
-    record FailedInRun(RunTotals totals, Property property, List<Property> consequences, String message, LastRun run)
+    record FailedInRun(RunTotals totals, Property property, List<Property> consequences, Text facts, LastRun run)
             implements Failure {
-        /** Turns {@code message}, which may come from code under test, into a single line. */
+        /** Limits {@code facts}, parts of which may come from code under test. */
         public FailedInRun {
-            message = singleLine(message);
+            facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
+        }
+
+        FailedInRun(RunTotals totals, Property property, List<Property> consequences, String message, LastRun run) {
+            this(totals, property, consequences, Text.verbatim(message), run);
         }
 
         @Override
@@ -104,10 +124,14 @@ public sealed interface RunOutcome {
     }
 
     /** A failure that no single run shows: the process ended, for example, or two equal runs differed. */
-    record FailedOutsideRun(RunTotals totals, Property property, String message) implements Failure {
-        /** Turns {@code message}, which may come from code under test, into a single line. */
+    record FailedOutsideRun(RunTotals totals, Property property, Text facts) implements Failure {
+        /** Limits {@code facts}, parts of which may come from code under test. */
         public FailedOutsideRun {
-            message = singleLine(message);
+            facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
+        }
+
+        FailedOutsideRun(RunTotals totals, Property property, String message) {
+            this(totals, property, Text.verbatim(message));
         }
 
         FailedOutsideRun(Property property, String message) {
@@ -163,8 +187,7 @@ public sealed interface RunOutcome {
     }
 
     private static String singleLine(String text) {
-        int maxLength = 1_000;
-        String start = text.length() <= maxLength ? text : text.substring(0, maxLength) + " …";
+        String start = text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH) + " …";
         return start.replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
     }
 }

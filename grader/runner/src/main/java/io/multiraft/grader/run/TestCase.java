@@ -5,6 +5,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.GradingSession;
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Locale;
@@ -143,11 +144,14 @@ public record TestCase(
 
     static TestCase of(Method method) {
         Graded graded = method.getAnnotation(Graded.class);
+        String lab = LabStep.find(graded.step())
+                .map(LabStep::lab)
+                .orElse("lab" + graded.step().charAt(0));
         return new TestCase(
-                "lab" + graded.step().charAt(0),
+                lab,
                 graded.step(),
                 method.getName(),
-                graded.title(),
+                graded.title().isEmpty() ? Text.format(lab + ".test." + method.getName()) : graded.title(),
                 method.getDeclaringClass().getName(),
                 method.getParameterTypes()[0].getName(),
                 graded.points(),

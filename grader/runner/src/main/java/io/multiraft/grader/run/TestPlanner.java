@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -55,7 +56,7 @@ final class TestPlanner {
      */
     PlannedTest plan(TestCase test) {
         ImplementationChoice choice = ImplementationChoice.all(requested.defaultImplementation());
-        List<Layer> layers = Layer.usedBy(test.lab());
+        List<Layer> layers = LabDescription.named(test.lab()).layers();
         for (Layer layer : layers) {
             choice = choice.with(
                     layer, layer.belongsTo(test.lab()) ? requested.of(layer) : implementationOfLowerLayer(layer, test));

@@ -209,11 +209,11 @@ final class TestRunner {
                     totals,
                     violation.property(),
                     violation.alsoViolated().stream().toList(),
-                    thrown.getMessage(),
+                    violation.finding().facts(),
                     lastRun(session));
-        } else if (thrown instanceof BudgetExceeded) {
+        } else if (thrown instanceof BudgetExceeded exceeded) {
             return new RunOutcome.FailedInRun(
-                    totals, Property.RPC_BUDGET, List.of(), thrown.getMessage(), lastRun(session));
+                    totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session));
         } else if (thrown instanceof NodeFailure failure) {
             return crash(
                     session,

@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
@@ -103,7 +104,7 @@ final class StepRun {
         synchronized (COMPILER_LOCK) {
             throwIfCancelled();
             String lab = tests.get(0).lab();
-            List<Layer> layers = Layer.usedBy(lab).stream()
+            List<Layer> layers = LabDescription.named(lab).layers().stream()
                     .filter(layer -> layer.belongsTo(lab))
                     .toList();
             new LayerCompiler(home).compile(OWN_CODE, layers);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -19,53 +20,55 @@ final class ActivityText {
                 && (!hasTimer || !describeUnansweredRequest(node, now).isEmpty());
     }
 
-    static String of(SimNode node, long now) {
+    static Text of(SimNode node, long now) {
         if (!node.isUp()) {
-            return node + " is down.";
+            return Text.of("sim.is-down", node);
         } else if (!node.isRunning()) {
-            return node + " is paused.";
+            return Text.of("sim.is-paused", node);
         }
-        return node + " " + describeLastSent(node) + ", and " + describeNextTimer(node) + "."
-                + describeUnansweredRequest(node, now);
+        return Text.sentences(
+                Text.of("sim.activity", node, describeLastSent(node), describeNextTimer(node)),
+                describeUnansweredRequest(node, now));
     }
 
-    private static String describeLastSent(SimNode node) {
+    private static Text describeLastSent(SimNode node) {
         Message last = node.lastSent();
         if (last == null) {
-            return "has not sent any requests since it started";
+            return Text.of("sim.sent-nothing");
         }
         Message reply = node.laterReply();
         if (reply == null || last.isReply()) {
-            return "last " + describeSent(reply == null ? last : reply);
+            return Text.of("sim.sent-last", describeSent(reply == null ? last : reply));
         }
-        return describeSent(last) + " and after that only replies, the last one to " + reply.to() + " at "
-                + seconds(reply.sentMicros());
+        return Text.of("sim.sent-only-replies", describeSent(last), reply.to(), seconds(reply.sentMicros()));
     }
 
-    private static String describeSent(Message message) {
-        return "sent " + (message.isReply() ? "a reply to " : "") + message.methodName() + " to " + message.to()
-                + " at " + seconds(message.sentMicros());
+    private static Text describeSent(Message message) {
+        String time = seconds(message.sentMicros());
+        return message.isReply()
+                ? Text.of("sim.sent-reply", message.methodName(), message.to(), time)
+                : Text.of("sim.sent-request", message.methodName(), message.to(), time);
     }
 
-    private static String describeNextTimer(SimNode node) {
+    private static Text describeNextTimer(SimNode node) {
         return node.timers().entrySet().stream()
                 .filter(timer -> timer.getValue().due != SimNode.TimerState.NEVER)
                 .min(Comparator.comparingLong((Map.Entry<String, SimNode.TimerState> timer) -> timer.getValue().due)
                         .thenComparing(Map.Entry::getKey))
-                .map(timer -> "its next timer is \"" + timer.getKey() + "\" at " + seconds(timer.getValue().due))
-                .orElse("no timer is pending, so it only reacts to messages");
+                .map(timer -> Text.of("sim.next-timer", timer.getKey(), seconds(timer.getValue().due)))
+                .orElse(Text.of("sim.no-timer"));
     }
 
-    private static String describeUnansweredRequest(SimNode node, long now) {
+    private static Text describeUnansweredRequest(SimNode node, long now) {
         return node.pendingRequests().values().stream()
                 .filter(request -> request.sentMicros() < now - MIN_WAIT_MICROS)
                 .min(Comparator.comparingLong(Message::sentMicros).thenComparingLong(Message::id))
-                .map(request -> " It has not replied to the " + request.methodName() + " that " + request.from()
-                        + " sent at " + seconds(request.sentMicros()) + ".")
-                .orElse("");
+                .map(request ->
+                        Text.of("sim.unanswered", request.methodName(), request.from(), seconds(request.sentMicros())))
+                .orElse(Text.EMPTY);
     }
 
     private static String seconds(long micros) {
-        return String.format(Locale.ROOT, "%.3f s", micros / 1e6);
+        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 }

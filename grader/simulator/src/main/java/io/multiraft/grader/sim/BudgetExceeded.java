@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import io.multiraft.grader.text.Text;
+
 /**
  * Thrown when a run has more events, or sends more bytes, than any correct implementation needs. Without these limits,
  * such a run might never end.
@@ -8,7 +10,15 @@ package io.multiraft.grader.sim;
 public final class BudgetExceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    BudgetExceeded(String message) {
-        super(message);
+    private final transient Text facts;
+
+    BudgetExceeded(Text facts) {
+        super(facts.toString());
+        this.facts = facts;
+    }
+
+    /** Which limit the run has exceeded. */
+    public Text facts() {
+        return facts;
     }
 }

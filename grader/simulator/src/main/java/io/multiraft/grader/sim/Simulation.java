@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.TraceEvent;
 import io.multiraft.node.port.NodeEffect;
@@ -20,7 +21,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * A simulated run: nodes, their disks and the network in virtual time. A single thread processes the events of a queue.
@@ -180,16 +180,9 @@ public final class Simulation {
 
     private void checkBudget() {
         if (eventCount > EVENT_BUDGET_BASE + EVENT_BUDGET_PER_SECOND * (now / 1_000_000 + 1)) {
-            throw new BudgetExceeded(
-                    "The run had " + eventCount + " events in " + now / 1_000_000 + " virtual seconds (number of"
-                            + " nodes: " + nodes.size()
-                            + "), far more than a correct implementation needs. Look for a handler that sends"
-                            + " messages or sets timers in an endless loop.");
+            throw new BudgetExceeded(Text.of("sim.too-many-events", eventCount, now / 1_000_000, nodes.size()));
         } else if (sentBytes > MAX_SENT_BYTES) {
-            throw new BudgetExceeded(
-                    "The nodes sent more than " + MAX_SENT_BYTES / 1_000_000_000 + " GB in this run, far"
-                            + " more than a correct implementation needs. Look for a large message that is sent again and"
-                            + " again, for example after each rejection.");
+            throw new BudgetExceeded(Text.of("sim.too-many-bytes", MAX_SENT_BYTES / 1_000_000_000));
         }
     }
 
@@ -725,13 +718,18 @@ public final class Simulation {
      * for. If some nodes have set no timer or not replied to an old request, only these are described. Addresses of
      * scripted peers are ignored.
      */
-    public String describeActivity(Collection<Address> addresses) {
+    public Text activityOf(Collection<Address> addresses) {
         List<SimNode> known =
                 addresses.stream().filter(nodes::containsKey).map(nodes::get).toList();
         List<SimNode> stalled =
                 known.stream().filter(node -> ActivityText.isStalled(node, now)).toList();
-        return (stalled.isEmpty() ? known : stalled)
-                .stream().map(node -> ActivityText.of(node, now)).collect(Collectors.joining(" "));
+        return Text.sentences((stalled.isEmpty() ? known : stalled)
+                .stream().map(node -> ActivityText.of(node, now)).toList());
+    }
+
+    /** The words of {@link #activityOf}. */
+    public String describeActivity(Collection<Address> addresses) {
+        return activityOf(addresses).toString();
     }
 
     /** Number of events so far. */
@@ -772,6 +770,13 @@ public final class Simulation {
     /** Adds a line to the trace that says what a test does or observes. */
     public void recordTestStep(String sentence) {
         record("test", "step", sentence);
+    }
+
+    /** Like {@link #recordTestStep(String)}, but chooses the words only if the run is recorded. */
+    public void recordTestStep(Text sentence) {
+        if (recorder != null) {
+            recordTestStep(sentence.toString());
+        }
     }
 
     void record(Address node, String kind, String detail) {

@@ -153,6 +153,17 @@ public final class Text {
         }
     }
 
+    /** This text with {@code replacement} wherever it has {@code part}. */
+    public Text replace(Text part, Text replacement) {
+        return equals(part)
+                ? replacement
+                : new Text(
+                        key,
+                        values.stream()
+                                .map(value -> value instanceof Text text ? text.replace(part, replacement) : value)
+                                .toArray());
+    }
+
     /** This text with no string and no list longer than {@code limit}: the code under test can make them very long. */
     public Text limitedTo(int limit) {
         return new Text(

@@ -11,7 +11,6 @@ final class Lab1CampaignTests {
     @Graded(
             step = "1A",
             points = 4,
-            title = "elections are safe and produce a leader under random network faults",
             runs = 300,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1", "faults>=1.5"})
@@ -22,7 +21,6 @@ final class Lab1CampaignTests {
     @Graded(
             step = "1B",
             points = 7,
-            title = "logs stay consistent and commands are committed under random network faults",
             runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.5", "faults>=2", "committed>=20", "commitsDuringOutages>=0.25"})
@@ -34,7 +32,6 @@ final class Lab1CampaignTests {
     @Graded(
             step = "1C",
             points = 7,
-            title = "no acknowledged state is lost under random crashes and network faults",
             runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {
@@ -51,7 +48,6 @@ final class Lab1CampaignTests {
     @Graded(
             step = "1D",
             points = 7,
-            title = "snapshots replace the log correctly under random crashes and network faults",
             runs = 550,
             hasRandomRuns = true,
             requiredCoverage = {

@@ -43,7 +43,7 @@ final class Lab1PaperElectionTests {
 
     // ---- terms ----------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1A", points = 1, title = "requests of older terms are rejected, and higher terms are adopted")
+    @Graded(step = "1A", points = 1, rules = "1A.2 1A.6 1A.7 1A.8")
     void requestsOfOlderTermsAreRejectedAndHigherTermsAreAdopted(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         expectVoteGranted(n1, 2, 5);
@@ -66,7 +66,7 @@ final class Lab1PaperElectionTests {
                 "n1 was in term 50 and started an election in term " + term);
     }
 
-    @Graded(step = "1A", points = 1, title = "a server votes for at most one candidate in a term")
+    @Graded(step = "1A", points = 1, rules = "1A.9")
     void aServerVotesForAtMostOneCandidateInATerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         expectVoteGranted(n1, 2, 3);
@@ -85,10 +85,7 @@ final class Lab1PaperElectionTests {
 
     // ---- candidates -----------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "a candidate steps down for the leader of its term, but not for one of an older term")
+    @Graded(step = "1A", points = 1, rules = "1A.10")
     void aCandidateStepsDownForTheLeaderOfItsTermButNotOfAnOlderTerm(RaftTrial trial) {
         RaftNodeUnderTest loser = trial.nodeWithScriptedPeers(5);
         long term = loser.awaitElection().request().getTerm();
@@ -118,10 +115,7 @@ final class Lab1PaperElectionTests {
                         + (winningTerm - 1));
     }
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "election timeouts are random, and a failed election is followed by another")
+    @Graded(step = "1A", points = 1, rules = "1A.1 1A.3 1A.13")
     void electionTimeoutsAreRandomAndAFailedElectionIsFollowedByAnother(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         List<Duration> timeouts = new ArrayList<>();
@@ -181,10 +175,7 @@ final class Lab1PaperElectionTests {
 
     // ---- election timer -------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "only granting a vote and messages of the current leader reset the election timer")
+    @Graded(step = "1A", points = 1, rules = "1A.11")
     void onlyGrantingAVoteAndTheCurrentLeaderResetTheElectionTimer(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int term = 1; term <= 15; term++) {
@@ -240,7 +231,7 @@ final class Lab1PaperElectionTests {
 
     // ---- majorities -----------------------------------------------------------------------------------------------
 
-    @Graded(step = "1A", points = 1, title = "a candidate needs the votes of a majority in its own term")
+    @Graded(step = "1A", points = 1, rules = "1A.4 1A.5")
     void aCandidateNeedsTheVotesOfAMajorityInItsOwnTerm(RaftTrial trial) {
         for (int size = 2; size <= 5; size++) {
             checkMajorityNeeded(trial.nodeWithScriptedPeers(size), size);
@@ -293,7 +284,7 @@ final class Lab1PaperElectionTests {
 
     // ---- leaders --------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1A", points = 1, title = "a leader sends regular heartbeats until it sees a higher term")
+    @Graded(step = "1A", points = 1, rules = "1A.6 1A.12 1A.13")
     void aLeaderSendsRegularHeartbeatsUntilItSeesAHigherTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(4);
         long term = n1.becomeLeader();

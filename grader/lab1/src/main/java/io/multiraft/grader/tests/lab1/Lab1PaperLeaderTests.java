@@ -40,7 +40,7 @@ final class Lab1PaperLeaderTests {
 
     // ---- commitment -----------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "a leader commits an entry when a majority has it, and not before")
+    @Graded(step = "1B", points = 1, rules = "1B.9")
     void aLeaderCommitsAnEntryWhenAMajorityHasItAndNotBefore(RaftTrial trial) {
         RaftNodeUnderTest single = trial.nodeWithScriptedPeers(1);
         single.run(Duration.ofSeconds(1));
@@ -108,7 +108,7 @@ final class Lab1PaperLeaderTests {
 
     // ---- late replies ---------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "stale replies change neither commitIndex nor matchIndex")
+    @Graded(step = "1B", points = 1, rules = "1B.11 1B.15")
     void staleRepliesChangeNeitherCommitIndexNorMatchIndex(RaftTrial trial) {
         checkReplyFromEarlierTerm(trial.nodeWithScriptedPeers(5));
         checkMatchIndexIsReset(trial.nodeWithScriptedPeers(5));
@@ -191,7 +191,7 @@ final class Lab1PaperLeaderTests {
 
     // ---- Figure 7 -------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "a leader repairs the log of each follower in Figure 7")
+    @Graded(step = "1B", points = 1, rules = "1B.13")
     void aLeaderRepairsTheLogOfEachFollowerInFigure7(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(7);
         ScriptedFollower[] followers = IntStream.range(0, Figure7Log.FOLLOWERS.size())
@@ -248,10 +248,7 @@ final class Lab1PaperLeaderTests {
 
     // ---- Figure 8 -------------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1B",
-            points = 1,
-            title = "an entry of an older term is not committed by counting replicas (Figure 8)")
+    @Graded(step = "1B", points = 1, rules = "1B.10")
     void anEntryOfAnOlderTermIsNotCommittedByCountingReplicas(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long term = playFigure8(n1, () -> {}).term();

@@ -35,7 +35,7 @@ final class Lab1PaperPersistenceTests {
 
     // ---- term and vote --------------------------------------------------------------------------------------------
 
-    @Graded(step = "1C", points = 1, title = "a server does not vote twice in a term, even if it restarts in between")
+    @Graded(step = "1C", points = 1, rules = "1C.1")
     void aServerDoesNotVoteTwiceInATermEvenIfItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long term = randomTerm(n1);
@@ -58,7 +58,7 @@ final class Lab1PaperPersistenceTests {
         }
     }
 
-    @Graded(step = "1C", points = 1, title = "a server does not return to an older term when it restarts")
+    @Graded(step = "1C", points = 1, rules = "1C.1 1C.2")
     void aServerDoesNotReturnToAnOlderTermWhenItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         long term = randomTerm(n1);
@@ -80,7 +80,7 @@ final class Lab1PaperPersistenceTests {
         expectVoteDenied(n1, 2, newerTerm - 1, newerTerm);
     }
 
-    @Graded(step = "1C", points = 1, title = "a candidate that restarts remembers the vote for itself")
+    @Graded(step = "1C", points = 1, rules = "1C.1")
     void aCandidateThatRestartsRemembersTheVoteForItself(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int round = 0; round < 3; round++) {
@@ -100,7 +100,7 @@ final class Lab1PaperPersistenceTests {
 
     // ---- log ------------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1C", points = 1, title = "acknowledged entries survive a restart")
+    @Graded(step = "1C", points = 1, rules = "1C.3 1C.4 1C.6")
     void acknowledgedEntriesSurviveARestart(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 2);
@@ -129,10 +129,7 @@ final class Lab1PaperPersistenceTests {
         expectApplied(n1, 1, "1@1", "second", "third");
     }
 
-    @Graded(
-            step = "1C",
-            points = 1,
-            title = "a leader that restarts becomes a follower, keeps its log, and applies no entry twice")
+    @Graded(step = "1C", points = 1, rules = "1C.2 1C.5")
     void aLeaderThatRestartsBecomesAFollowerAndKeepsItsLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         long term = n1.becomeLeader();
@@ -165,10 +162,7 @@ final class Lab1PaperPersistenceTests {
 
     // ---- Figure 8 -------------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1C",
-            points = 1,
-            title = "a leader that crashes as in Figure 8 still has its old entry when elected again")
+    @Graded(step = "1C", points = 1, rules = "1C.3")
     void aLeaderThatCrashesAsInFigure8StillHasItsOldEntry(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         Lab1PaperLeaderTests.Figure8 figure = Lab1PaperLeaderTests.playFigure8(n1, n1::restart);

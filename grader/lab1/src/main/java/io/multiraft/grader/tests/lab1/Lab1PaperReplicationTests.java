@@ -41,10 +41,7 @@ final class Lab1PaperReplicationTests {
 
     // ---- votes ----------------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1B",
-            points = 1,
-            title = "a server votes only for candidates whose log is at least as up-to-date as its own")
+    @Graded(step = "1B", points = 1, rules = "1B.1")
     void aServerVotesOnlyForCandidatesWithAnUpToDateLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 3);
@@ -90,7 +87,7 @@ final class Lab1PaperReplicationTests {
 
     // ---- entries --------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "a follower accepts entries only after an entry that matches the leader's")
+    @Graded(step = "1B", points = 1, rules = "1B.2 1B.5")
     void aFollowerAcceptsEntriesOnlyAfterAMatchingEntry(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 4, 4, 5);
@@ -141,7 +138,7 @@ final class Lab1PaperReplicationTests {
                         + reply.getConflictTerm() + " and conflict_index " + reply.getConflictIndex());
     }
 
-    @Graded(step = "1B", points = 1, title = "a conflicting entry is deleted together with all that follow it")
+    @Graded(step = "1B", points = 1, rules = "1B.3")
     void aConflictingEntryIsDeletedWithAllThatFollowIt(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 1, 1);
@@ -153,7 +150,7 @@ final class Lab1PaperReplicationTests {
         expectApplied(n1, CONFLICT, "1@1", "2@7", "3@8", "4@8");
     }
 
-    @Graded(step = "1B", points = 1, title = "late and duplicated requests neither delete nor repeat entries")
+    @Graded(step = "1B", points = 1, rules = "1B.3 1B.4")
     void lateAndDuplicatedRequestsNeitherDeleteNorRepeatEntries(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1);
@@ -172,7 +169,7 @@ final class Lab1PaperReplicationTests {
         expectLastEntry(n1, 5, 1, CONFLICT);
     }
 
-    @Graded(step = "1B", points = 1, title = "a follower commits only entries that are known to match the leader's log")
+    @Graded(step = "1B", points = 1, rules = "1B.6 1B.7")
     void aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 2, 2, 2);
@@ -192,7 +189,7 @@ final class Lab1PaperReplicationTests {
 
     // ---- Figure 7 -------------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "each follower in Figure 7 ends up with the leader's log")
+    @Graded(step = "1B", points = 1, rules = "1B.4")
     void eachFollowerInFigure7EndsUpWithTheLeadersLog(RaftTrial trial) {
         for (Figure7Log initialLog : Figure7Log.FOLLOWERS) {
             RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);

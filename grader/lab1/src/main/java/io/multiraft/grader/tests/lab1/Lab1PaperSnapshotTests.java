@@ -53,10 +53,7 @@ final class Lab1PaperSnapshotTests {
 
     // ---- the node as leader ---------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "a follower that lacks discarded entries gets a snapshot, then the following entries")
+    @Graded(step = "1D", points = 1, rules = "1D.8 1D.10 1D.12")
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         long term = n1.becomeLeader();
@@ -117,7 +114,7 @@ final class Lab1PaperSnapshotTests {
                         + " more chunks after n3 had installed the snapshot");
     }
 
-    @Graded(step = "1D", points = 1, title = "a leader resends lost chunks, and restarts a snapshot on request")
+    @Graded(step = "1D", points = 1, rules = "1D.8 1D.9")
     void aLeaderResendsLostChunksAndRestartsASnapshotOnRequest(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         n1.becomeLeader();
@@ -221,10 +218,7 @@ final class Lab1PaperSnapshotTests {
 
     // ---- the log after a snapshot -----------------------------------------------------------------------------------
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "entries next to the compacted part of the log are neither lost nor repeated")
+    @Graded(step = "1D", points = 1, rules = "1D.2")
     void entriesNextToTheCompactedPartAreNeitherLostNorRepeated(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         LogEntry[] log = logWithLargeFirstEntry(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
@@ -254,10 +248,7 @@ final class Lab1PaperSnapshotTests {
         expectLastEntry(n1, 10, 2, LAST_INCLUDED);
     }
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "votes take the compacted part of the log into account, also after a restart")
+    @Graded(step = "1D", points = 1, rules = "1D.2")
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         n1.fillLog(2, logWithLargeFirstEntry(1, 1, 2, 2));
@@ -314,7 +305,7 @@ final class Lab1PaperSnapshotTests {
 
     // ---- the node as follower -------------------------------------------------------------------------------------
 
-    @Graded(step = "1D", points = 1, title = "snapshots of older terms and of older states are ignored")
+    @Graded(step = "1D", points = 1, rules = "1D.3 1D.4")
     void snapshotsOfOlderTermsAndOfOlderStatesAreIgnored(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1);
@@ -371,10 +362,7 @@ final class Lab1PaperSnapshotTests {
                 "n1 started an election, although n2, the current leader, sent a snapshot chunk every 150 ms");
     }
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "a snapshot keeps the entries after a matching entry, and otherwise replaces the log")
+    @Graded(step = "1D", points = 1, rules = "1D.7")
     void aSnapshotKeepsTheEntriesAfterAMatchingEntry(RaftTrial trial) {
         RaftNodeUnderTest nodeWithMatchingLog = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1);
         nodeWithMatchingLog.expect(
@@ -424,10 +412,7 @@ final class Lab1PaperSnapshotTests {
         expectLastEntry(n1, index, term, "This was after a restart. " + INSTALL);
     }
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "duplicated or missing chunks, and chunks of another snapshot, do not corrupt a snapshot")
+    @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
     void duplicatedMissingAndForeignChunksDoNotCorruptASnapshot(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         ScriptedSnapshot older = ScriptedSnapshot.afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);

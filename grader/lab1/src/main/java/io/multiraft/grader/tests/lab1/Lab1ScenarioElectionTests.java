@@ -12,11 +12,7 @@ import java.util.stream.IntStream;
 final class Lab1ScenarioElectionTests {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(2);
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "a leader is elected and remains leader while there are no faults",
-            runs = 5)
+    @Graded(step = "1A", points = 1, runs = 5)
     void aLeaderIsElectedAndRemainsLeaderWithoutFaults(RaftTrial trial) {
         for (int size : new int[] {2, 3, 4, 5, 7}) {
             RaftCluster cluster = trial.cluster(size);
@@ -25,7 +21,7 @@ final class Lab1ScenarioElectionTests {
         }
     }
 
-    @Graded(step = "1A", points = 1, title = "elections and idle leaders send few requests", runs = 10)
+    @Graded(step = "1A", points = 1, rules = "1A.14", runs = 10)
     void electionsAndIdleLeadersSendFewRequests(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.await(Duration.ofSeconds(10), () -> cluster.leadersElected() > 0);
@@ -53,11 +49,7 @@ final class Lab1ScenarioElectionTests {
                         + requestsWhileIdle + " requests were sent in 5 s");
     }
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "an isolated leader is replaced, and becomes a follower when it returns",
-            runs = 10)
+    @Graded(step = "1A", points = 1, runs = 10)
     void anIsolatedLeaderIsReplacedAndBecomesAFollowerWhenItReturns(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         for (int round = 0; round < 3; round++) {
@@ -77,7 +69,7 @@ final class Lab1ScenarioElectionTests {
         }
     }
 
-    @Graded(step = "1A", points = 1, title = "no leader is elected without a majority", runs = 10)
+    @Graded(step = "1A", points = 1, rules = "1A.2", runs = 10)
     void noLeaderIsElectedWithoutAMajority(RaftTrial trial) {
         for (int size : new int[] {3, 4, 5}) {
             RaftCluster cluster = trial.cluster(size);
@@ -102,7 +94,7 @@ final class Lab1ScenarioElectionTests {
         }
     }
 
-    @Graded(step = "1A", points = 1, title = "seven servers elect a new leader after each failure", runs = 10)
+    @Graded(step = "1A", points = 1, runs = 10)
     void sevenServersElectANewLeaderAfterEachFailure(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(7);
         for (int round = 0; round < 9; round++) {
@@ -122,7 +114,7 @@ final class Lab1ScenarioElectionTests {
         cluster.expectStableLeader(OBSERVATION_TIME, "all 7 servers can reach each other again");
     }
 
-    @Graded(step = "1A", points = 1, title = "a leader whose messages are lost is replaced and steps down", runs = 10)
+    @Graded(step = "1A", points = 1, runs = 10)
     void aLeaderWhoseMessagesAreLostIsReplacedAndStepsDown(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         int oldLeader = cluster.awaitLeader();
@@ -142,11 +134,7 @@ final class Lab1ScenarioElectionTests {
         cluster.expectStableLeader(OBSERVATION_TIME, "the messages of n" + oldLeader + " arrive again");
     }
 
-    @Graded(
-            step = "1A",
-            points = 1,
-            title = "a server that receives no messages disrupts the group only until it recovers",
-            runs = 10)
+    @Graded(step = "1A", points = 1, runs = 10)
     void aServerThatReceivesNoMessagesDisruptsTheGroupOnlyUntilItRecovers(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         int leader = cluster.awaitLeader();

@@ -18,11 +18,7 @@ import java.util.stream.IntStream;
 final class Lab1ScenarioPersistenceTests {
     private static final int ROUNDS = 1_000;
 
-    @Graded(
-            step = "1C",
-            points = 1,
-            title = "a group survives restarts of all servers, the leader, or a follower",
-            runs = 10)
+    @Graded(step = "1C", points = 1, runs = 10)
     void aGroupSurvivesRestartsOfAllServersTheLeaderOrAFollower(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         long index = cluster.commit(1).onServers(3);
@@ -58,7 +54,7 @@ final class Lab1ScenarioPersistenceTests {
         return index;
     }
 
-    @Graded(step = "1C", points = 1, title = "five servers make progress with changing majorities", runs = 5)
+    @Graded(step = "1C", points = 1, runs = 5)
     void fiveServersMakeProgressWithChangingMajorities(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         for (int round = 0; round < 5; round++) {
@@ -79,7 +75,7 @@ final class Lab1ScenarioPersistenceTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(step = "1C", points = 1, title = "a restarted leader brings a lagging follower up to date", runs = 10)
+    @Graded(step = "1C", points = 1, runs = 10)
     void aRestartedLeaderBringsALaggingFollowerUpToDate(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -98,11 +94,7 @@ final class Lab1ScenarioPersistenceTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(
-            step = "1C",
-            points = 1,
-            title = "servers that restart immediately keep their term, vote and log",
-            runs = 10)
+    @Graded(step = "1C", points = 1, rules = "1C.2", runs = 10)
     void serversThatRestartImmediatelyKeepTheirTermVoteAndLog(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -132,7 +124,7 @@ final class Lab1ScenarioPersistenceTests {
         }
     }
 
-    @Graded(step = "1C", points = 1, title = "leaders crash while their entries are being replicated", runs = 3)
+    @Graded(step = "1C", points = 1, runs = 3)
     void leadersCrashWhileTheirEntriesAreBeingReplicated(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         SimRandom random = cluster.random();
@@ -148,7 +140,7 @@ final class Lab1ScenarioPersistenceTests {
         expectProgress(cluster, 10, 10);
     }
 
-    @Graded(step = "1C", points = 1, title = "an unreliable network only delays commands", runs = 3)
+    @Graded(step = "1C", points = 1, runs = 3)
     void anUnreliableNetworkOnlyDelaysCommands(RaftTrial trial) {
         RaftCluster cluster = trial.unreliableCluster(5, 0);
         long first = cluster.commit(1).onServers(1);
@@ -170,7 +162,7 @@ final class Lab1ScenarioPersistenceTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(step = "1C", points = 1, title = "leaders change while messages are lost and delayed", runs = 3)
+    @Graded(step = "1C", points = 1, runs = 3)
     void leadersChangeWhileMessagesAreLostAndDelayed(RaftTrial trial) {
         RaftCluster cluster = trial.unreliableCluster(5, 0);
         SimRandom random = cluster.random();
@@ -194,16 +186,12 @@ final class Lab1ScenarioPersistenceTests {
         expectProgress(cluster, 5, 20);
     }
 
-    @Graded(step = "1C", points = 1, title = "servers crash and are isolated under load", runs = 5)
+    @Graded(step = "1C", points = 1, runs = 5)
     void serversCrashAndAreIsolatedUnderLoad(RaftTrial trial) {
         commitDespiteRandomFaults(trial.cluster(5));
     }
 
-    @Graded(
-            step = "1C",
-            points = 1,
-            title = "servers crash and are isolated under load in an unreliable network",
-            runs = 5)
+    @Graded(step = "1C", points = 1, runs = 5)
     void serversCrashAndAreIsolatedUnderLoadInAnUnreliableNetwork(RaftTrial trial) {
         commitDespiteRandomFaults(trial.unreliableCluster(5, 0));
     }

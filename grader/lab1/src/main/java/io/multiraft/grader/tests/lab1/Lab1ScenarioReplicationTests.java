@@ -20,7 +20,7 @@ final class Lab1ScenarioReplicationTests {
 
     // ---- without faults -------------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "commands get consecutive indices, one by one and in bursts", runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.8", runs = 5)
     void commandsGetConsecutiveIndicesOneByOneAndInBursts(RaftTrial trial) {
         for (int size : new int[] {1, 2, 3, 4, 5, 7}) {
             RaftCluster cluster = trial.cluster(size);
@@ -46,7 +46,7 @@ final class Lab1ScenarioReplicationTests {
         }
     }
 
-    @Graded(step = "1B", points = 1, title = "each command is sent once to each follower, in few requests", runs = 10)
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 10)
     void eachCommandIsSentOnceToEachFollowerInFewRequests(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -79,7 +79,7 @@ final class Lab1ScenarioReplicationTests {
                         + sentBytes + " bytes were sent");
     }
 
-    @Graded(step = "1B", points = 1, title = "large commands are replicated, one by one and in bursts", runs = 3)
+    @Graded(step = "1B", points = 1, runs = 3)
     void largeCommandsAreReplicatedOneByOneAndInBursts(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -97,7 +97,7 @@ final class Lab1ScenarioReplicationTests {
 
     // ---- a minority fails -----------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "a majority makes progress while a follower is isolated", runs = 10)
+    @Graded(step = "1B", points = 1, runs = 10)
     void aMajorityMakesProgressWhileAFollowerIsIsolated(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -118,11 +118,7 @@ final class Lab1ScenarioReplicationTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(
-            step = "1B",
-            points = 1,
-            title = "isolated and paused leaders are replaced as long as there is a majority",
-            runs = 10)
+    @Graded(step = "1B", points = 1, runs = 10)
     void isolatedAndPausedLeadersAreReplacedAsLongAsThereIsAMajority(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -147,7 +143,7 @@ final class Lab1ScenarioReplicationTests {
                 OBSERVATION_TIME, "n" + pausedServer + " runs again and must follow the leader of the higher term");
     }
 
-    @Graded(step = "1B", points = 1, title = "two servers of five commit nothing", runs = 10)
+    @Graded(step = "1B", points = 1, runs = 10)
     void twoServersOfFiveCommitNothing(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         cluster.commit(1).onServers(5);
@@ -163,7 +159,7 @@ final class Lab1ScenarioReplicationTests {
 
     // ---- conflicting logs -----------------------------------------------------------------------------------------
 
-    @Graded(step = "1B", points = 1, title = "uncommitted entries of a deposed leader are replaced", runs = 10)
+    @Graded(step = "1B", points = 1, runs = 10)
     void uncommittedEntriesOfADeposedLeaderAreReplaced(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -183,7 +179,7 @@ final class Lab1ScenarioReplicationTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(step = "1B", points = 1, title = "logs with 50 conflicting entries are repaired quickly", runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
     void logsWithFiftyConflictingEntriesAreRepairedQuickly(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         cluster.commit(1).onServers(5);
@@ -219,11 +215,7 @@ final class Lab1ScenarioReplicationTests {
                         + " bytes, but " + (cluster.bytesSent() - bytesBefore) + " bytes were sent");
     }
 
-    @Graded(
-            step = "1B",
-            points = 1,
-            title = "a log with conflicting entries of many terms is repaired in few steps",
-            runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
     void aLogWithConflictingEntriesOfManyTermsIsRepairedInFewSteps(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(5);
         cluster.commit(1).onServers(5);
@@ -282,11 +274,7 @@ final class Lab1ScenarioReplicationTests {
 
     // ---- slow and unreachable servers -----------------------------------------------------------------------------
 
-    @Graded(
-            step = "1B",
-            points = 1,
-            title = "an isolated or paused follower gets little more than heartbeats",
-            runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
     void anIsolatedOrPausedFollowerGetsLittleMoreThanHeartbeats(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         for (boolean pause : new boolean[] {false, true}) {
@@ -331,7 +319,7 @@ final class Lab1ScenarioReplicationTests {
                         + " requests");
     }
 
-    @Graded(step = "1B", points = 1, title = "a follower with a slow disk gets each command about once", runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
     void aFollowerWithASlowDiskGetsEachCommandAboutOnce(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         cluster.commit(1).onServers(3);
@@ -352,7 +340,7 @@ final class Lab1ScenarioReplicationTests {
                         + sentBytes + " bytes");
     }
 
-    @Graded(step = "1B", points = 1, title = "lost messages are resent", runs = 5)
+    @Graded(step = "1B", points = 1, rules = "1B.14", runs = 5)
     void lostMessagesAreResent(RaftTrial trial) {
         RaftCluster cluster = trial.unreliableCluster(5, 0);
         for (int round = 0; round < 10; round++) {

@@ -18,7 +18,7 @@ final class Lab1ScenarioSnapshotTests {
     /** Limit for the same state after a follower has crashed while it received a snapshot. */
     private static final long LOG_BYTES_MAX_AFTER_CRASH = 12_000;
 
-    @Graded(step = "1D", points = 1, title = "the log stays small over a thousand commands", runs = 3)
+    @Graded(step = "1D", points = 1, rules = "1D.1", runs = 3)
     void theLogStaysSmallOverAThousandCommands(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         for (int round = 0; round < 40; round++) {
@@ -56,14 +56,14 @@ final class Lab1ScenarioSnapshotTests {
         }
     }
 
-    @Graded(step = "1D", points = 1, title = "a server that was isolated gets a snapshot", runs = 5)
+    @Graded(step = "1D", points = 1, runs = 5)
     void aServerThatWasIsolatedGetsASnapshot(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         makeServersMissEntries(cluster, false);
         expectSnapshotsInstalled(cluster, 5);
     }
 
-    @Graded(step = "1D", points = 1, title = "snapshots are installed in an unreliable network", runs = 5)
+    @Graded(step = "1D", points = 1, runs = 5)
     void snapshotsAreInstalledInAnUnreliableNetwork(RaftTrial trial) {
         makeServersMissEntries(trial.unreliableCluster(3, COMPACT_EVERY), false);
         RaftCluster cluster = trial.unreliableCluster(3, COMPACT_EVERY);
@@ -71,14 +71,14 @@ final class Lab1ScenarioSnapshotTests {
         expectSnapshotsInstalled(cluster, 5);
     }
 
-    @Graded(step = "1D", points = 1, title = "a server that was down gets a snapshot", runs = 5)
+    @Graded(step = "1D", points = 1, runs = 5)
     void aServerThatWasDownGetsASnapshot(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         makeServersMissEntries(cluster, true);
         expectSnapshotsInstalled(cluster, 5);
     }
 
-    @Graded(step = "1D", points = 1, title = "all servers restart from a snapshot and the log after it", runs = 5)
+    @Graded(step = "1D", points = 1, rules = "1D.7", runs = 5)
     void allServersRestartFromASnapshotAndTheLogAfterIt(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         cluster.commit(COMPACT_EVERY + 1).onServers(3);
@@ -99,11 +99,7 @@ final class Lab1ScenarioSnapshotTests {
         }
     }
 
-    @Graded(
-            step = "1D",
-            points = 1,
-            title = "a large snapshot is sent in chunks while new commands are committed",
-            runs = 3)
+    @Graded(step = "1D", points = 1, rules = "1D.11", runs = 3)
     void aLargeSnapshotIsSentInChunksWhileNewCommandsAreCommitted(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         cluster.commit(1).onServers(3);

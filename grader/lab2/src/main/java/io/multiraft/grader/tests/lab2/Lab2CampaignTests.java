@@ -13,7 +13,6 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2A",
             points = 5,
-            title = "results are linearizable under random network faults",
             runs = 320,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60"})
@@ -24,7 +23,6 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2B",
             points = 7,
-            title = "each command takes effect once under random network faults, however often it is sent",
             runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "completedByYourClient>=15"})
@@ -35,7 +33,6 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2C",
             points = 8,
-            title = "no command is lost or repeated under random crashes and log compaction",
             runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "snapshots>=0.2"})
@@ -46,7 +43,6 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2D",
             points = 6,
-            title = "reads without log writes are linearizable under random faults",
             runs = 400,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "readIndices>=20"})

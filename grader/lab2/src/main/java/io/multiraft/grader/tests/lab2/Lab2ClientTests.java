@@ -44,11 +44,7 @@ final class Lab2ClientTests {
                         + ", but it reported none within " + SHORT_TIME.toMillis() + " ms");
     }
 
-    @Graded(
-            step = "2B",
-            points = 1,
-            title = "a retry has the same sequence number, and each new command a higher one",
-            runs = 3)
+    @Graded(step = "2B", points = 1, rules = "2B.13", runs = 3)
     void aRetryHasTheSameSequenceNumberAndEachNewCommandAHigherOne(KvTrial trial) {
         ClientUnderTest client = trial.clientWithScriptedServers(3, OPTIONS);
         long lastSequence = 0;
@@ -111,7 +107,7 @@ final class Lab2ClientTests {
                 + command.getValue().toStringUtf8() + '"';
     }
 
-    @Graded(step = "2B", points = 1, title = "clients that start at the same time have different ids", runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.12", runs = 2)
     void clientsThatStartAtTheSameTimeHaveDifferentIds(KvTrial trial) {
         ClientUnderTest client = trial.clientWithScriptedServers(3, OPTIONS);
         Set<Long> ids = new HashSet<>();
@@ -136,7 +132,7 @@ final class Lab2ClientTests {
                         + clients + " ids had only " + Quantity.of(upperHalves.size(), "distinct value"));
     }
 
-    @Graded(step = "2B", points = 1, title = "a client tries other servers if one does not reply", runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.15", runs = 2)
     void aClientTriesOtherServersIfOneDoesNotReply(KvTrial trial) {
         checkAllServersAreTried(trial.clientWithScriptedServers(5, OPTIONS), false);
         checkAllServersAreTried(trial.clientWithScriptedServers(5, OPTIONS), true);
@@ -172,11 +168,7 @@ final class Lab2ClientTests {
                         + ", but it tried only the servers " + asked);
     }
 
-    @Graded(
-            step = "2B",
-            points = 1,
-            title = "a client follows leader hints immediately, and remembers the leader",
-            runs = 3)
+    @Graded(step = "2B", points = 1, rules = "2B.16", runs = 3)
     void aClientFollowsLeaderHintsImmediatelyAndRemembersTheLeader(KvTrial trial) {
         ClientUnderTest client = trial.clientWithScriptedServers(5, OPTIONS);
         PendingResult<KvResult> pending = client.submit(APPEND);
@@ -207,7 +199,7 @@ final class Lab2ClientTests {
                         + next.server());
     }
 
-    @Graded(step = "2B", points = 1, title = "a client backs off while there is no leader", runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.17", runs = 2)
     void aClientBacksOffWhileThereIsNoLeader(KvTrial trial) {
         // four cases for the leader hints of n1 and n2: none, each other, always n2, or an unknown server
         for (String hint : new String[] {"", EACH_OTHER, "n2", "unknown-server"}) {
@@ -242,7 +234,7 @@ final class Lab2ClientTests {
         }
     }
 
-    @Graded(step = "2B", points = 1, title = "a late reply to an earlier command is ignored", runs = 3)
+    @Graded(step = "2B", points = 1, rules = "2B.18", runs = 3)
     void aLateReplyToAnEarlierCommandIsIgnored(KvTrial trial) {
         ClientUnderTest client = trial.clientWithScriptedServers(3, OPTIONS);
         PendingResult<KvResult> first = client.submit(GET);
@@ -271,7 +263,7 @@ final class Lab2ClientTests {
                         + second.result().get());
     }
 
-    @Graded(step = "2B", points = 1, title = "a client sends one command at a time, in order", runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.14", runs = 2)
     void aClientSendsOneCommandAtATimeInOrder(KvTrial trial) {
         ClientUnderTest client = trial.clientWithScriptedServers(3, OPTIONS);
         List<PendingResult<KvResult>> pending = IntStream.range(0, 3)
@@ -299,11 +291,7 @@ final class Lab2ClientTests {
         }
     }
 
-    @Graded(
-            step = "2B",
-            points = 1,
-            title = "a client gives up at its deadline, and reports TOO_LARGE and NO_SUCH_KEY as results",
-            runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.19", runs = 2)
     void aClientGivesUpAtItsDeadlineAndReportsFinalErrors(KvTrial trial) {
         KvClientOptions options = OPTIONS.withDeadline(Duration.ofSeconds(3));
         ClientUnderTest client = trial.clientWithScriptedServers(3, options);

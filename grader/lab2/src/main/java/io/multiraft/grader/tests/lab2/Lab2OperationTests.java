@@ -36,7 +36,7 @@ final class Lab2OperationTests {
 
     // ---- effects of commands --------------------------------------------------------------------------------------
 
-    @Graded(step = "2A", points = 2, title = "get, put, append and delete return the right results", runs = 3)
+    @Graded(step = "2A", points = 2, runs = 3)
     void getPutAppendAndDeleteDoWhatTheySay(KvTrial trial) {
         for (int size : new int[] {1, 3, 5}) {
             KvCluster cluster = trial.cluster(size);
@@ -66,11 +66,7 @@ final class Lab2OperationTests {
         }
     }
 
-    @Graded(
-            step = "2A",
-            points = 2,
-            title = "any byte string is a valid key, and different keys do not collide",
-            runs = 3)
+    @Graded(step = "2A", points = 2, rules = "2A.9", runs = 3)
     void anyByteStringIsAValidKeyAndDifferentKeysDoNotCollide(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         cluster.awaitLeader();
@@ -138,7 +134,7 @@ final class Lab2OperationTests {
                 .build();
     }
 
-    @Graded(step = "2A", points = 2, title = "keys and values that are too large are rejected on execution", runs = 3)
+    @Graded(step = "2A", points = 2, rules = "2A.4 2A.10", runs = 3)
     void keysAndValuesThatAreTooLargeAreRejectedOnExecution(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -228,11 +224,7 @@ final class Lab2OperationTests {
 
     // ---- replies --------------------------------------------------------------------------------------------------
 
-    @Graded(
-            step = "2A",
-            points = 2,
-            title = "followers immediately refer clients to the leader, and execute nothing",
-            runs = 5)
+    @Graded(step = "2A", points = 2, rules = "2A.3", runs = 5)
     void followersImmediatelyReferClientsToTheLeaderAndExecuteNothing(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -262,7 +254,7 @@ final class Lab2OperationTests {
                         + " to " + cluster.commitIndex());
     }
 
-    @Graded(step = "2A", points = 2, title = "a command is acknowledged after one round trip to a majority", runs = 5)
+    @Graded(step = "2A", points = 2, rules = "2A.6", runs = 5)
     void aCommandIsAcknowledgedAfterOneRoundTripToAMajority(KvTrial trial) {
         for (int size : new int[] {1, 3}) {
             KvCluster cluster = trial.cluster(size);
@@ -292,11 +284,7 @@ final class Lab2OperationTests {
         }
     }
 
-    @Graded(
-            step = "2A",
-            points = 2,
-            title = "a leader without a majority acknowledges no writes and returns no stale reads",
-            runs = 10)
+    @Graded(step = "2A", points = 2, runs = 10)
     void aLeaderWithoutAMajorityAcknowledgesNoWritesAndReturnsNoStaleReads(KvTrial trial) {
         KvCluster cluster = trial.cluster(5);
         StoreClient client = cluster.nonRetryingClient();
@@ -335,11 +323,7 @@ final class Lab2OperationTests {
         cluster.expectLinearizable();
     }
 
-    @Graded(
-            step = "2A",
-            points = 2,
-            title = "a deposed leader replies to pending requests soon, and with an error",
-            runs = 20)
+    @Graded(step = "2A", points = 2, rules = "2A.2 2A.5", runs = 20)
     void aDeposedLeaderRepliesToPendingRequestsSoonAndWithAnError(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
@@ -381,11 +365,7 @@ final class Lab2OperationTests {
                 "the commands on the deposed leader were never committed");
     }
 
-    @Graded(
-            step = "2A",
-            points = 2,
-            title = "every server executes every command, no matter which server proposed it",
-            runs = 10)
+    @Graded(step = "2A", points = 2, rules = "2A.7", runs = 10)
     void everyServerExecutesEveryCommandNoMatterWhichOneProposedIt(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
@@ -404,7 +384,7 @@ final class Lab2OperationTests {
         }
     }
 
-    @Graded(step = "2A", points = 2, title = "concurrent commands of many clients are linearizable", runs = 5)
+    @Graded(step = "2A", points = 2, rules = "2A.8", runs = 5)
     void concurrentCommandsOfManyClientsAreLinearizable(KvTrial trial) {
         KvCluster cluster = trial.cluster(5);
         cluster.awaitLeader();
@@ -426,7 +406,7 @@ final class Lab2OperationTests {
         cluster.expectLinearizable();
     }
 
-    @Graded(step = "2A", points = 1, title = "an invalid command does not stop the servers", runs = 3)
+    @Graded(step = "2A", points = 1, rules = "2A.11", runs = 3)
     void anInvalidCommandDoesNotStopTheServers(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();

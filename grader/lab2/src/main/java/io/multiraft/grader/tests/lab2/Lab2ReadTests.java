@@ -113,7 +113,7 @@ final class Lab2ReadTests {
         return n1.awaitAppendEntries(peer, "an AppendEntries to confirm its leadership", request -> true);
     }
 
-    @Graded(step = "2D", points = 1, title = "a leader confirms its leadership for each read", runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void aLeaderConfirmsItsLeadershipForEachRead(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long committed = becomeEstablishedLeader(n1);
@@ -145,11 +145,7 @@ final class Lab2ReadTests {
         expectAtMostOneNoOpPerTerm(n1);
     }
 
-    @Graded(
-            step = "2D",
-            points = 1,
-            title = "replies to requests sent before a read do not confirm the leadership for it",
-            runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void repliesToRequestsSentBeforeAReadDoNotConfirmTheLeadership(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         becomeEstablishedLeader(n1);
@@ -199,11 +195,7 @@ final class Lab2ReadTests {
         expectAtMostOneNoOpPerTerm(n1);
     }
 
-    @Graded(
-            step = "2D",
-            points = 1,
-            title = "replies to requests of an older term do not confirm the leadership",
-            runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void repliesToRequestsOfAnOlderTermDoNotConfirmTheLeadership(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long index = becomeEstablishedLeader(n1);
@@ -237,11 +229,7 @@ final class Lab2ReadTests {
         expectAtMostOneNoOpPerTerm(n1);
     }
 
-    @Graded(
-            step = "2D",
-            points = 1,
-            title = "a new leader serves reads only after it has committed an entry of its term",
-            runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.1", runs = 3)
     void aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         // n2 has committed both entries, but n1 only knows that the first one is committed
@@ -280,7 +268,7 @@ final class Lab2ReadTests {
         expectAtMostOneNoOpPerTerm(n1);
     }
 
-    @Graded(step = "2D", points = 1, title = "only the leader serves reads, also in a group of one server", runs = 2)
+    @Graded(step = "2D", points = 1, rules = "2D.4", runs = 2)
     void aServerThatIsNotTheLeaderRejectsReads(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         n1.appendEntries(3, 1, 0, 0, 0); // a heartbeat from n3, the leader of term 1
@@ -316,7 +304,7 @@ final class Lab2ReadTests {
 
     // ---- reads in the service -------------------------------------------------------------------------------------
 
-    @Graded(step = "2D", points = 1, title = "a read waits until its read index is applied", runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.5", runs = 3)
     void aReadWaitsUntilItsReadIndexIsApplied(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft();
         PendingResult<KvReply> first = n1.doCommand(command(Operation.PUT, "k", "1"));
@@ -375,7 +363,7 @@ final class Lab2ReadTests {
                         + " not reply");
     }
 
-    @Graded(step = "2D", points = 1, title = "reads write nothing to the log and do not wait for a timer", runs = 3)
+    @Graded(step = "2D", points = 1, rules = "2D.6", runs = 3)
     void readsWriteNothingToTheLogAndWaitForNoTimer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
@@ -427,11 +415,7 @@ final class Lab2ReadTests {
         cluster.expectReadsConfirmed();
     }
 
-    @Graded(
-            step = "2D",
-            points = 1,
-            title = "a paused leader, or one with a slow clock, returns no stale reads",
-            runs = 10)
+    @Graded(step = "2D", points = 1, rules = "2D.7", runs = 10)
     void aPausedLeaderOrOneWithASlowClockReturnsNoStaleReads(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();

@@ -74,11 +74,7 @@ final class Lab2SessionTests {
                 "the last append has a new sequence number, so it is not a duplicate of the equal append before it");
     }
 
-    @Graded(
-            step = "2B",
-            points = 2,
-            title = "a duplicate command gets the same reply and is not executed again",
-            runs = 5)
+    @Graded(step = "2B", points = 2, rules = "2B.1 2B.3", runs = 5)
     void aDuplicateCommandGetsTheSameReplyAndIsNotExecutedAgain(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -133,7 +129,7 @@ final class Lab2SessionTests {
                         + ", and a duplicate of it must get the same reply, but the reply was " + reply.getError());
     }
 
-    @Graded(step = "2B", points = 2, title = "a command that is in the log twice takes effect once", runs = 10)
+    @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)
     void aCommandThatIsInTheLogTwiceTakesEffectOnce(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -154,7 +150,7 @@ final class Lab2SessionTests {
         cluster.awaitAllCaughtUp();
     }
 
-    @Graded(step = "2B", points = 3, title = "a retry on a new leader takes effect once", runs = 20)
+    @Graded(step = "2B", points = 3, runs = 20)
     void aRetryOnANewLeaderTakesEffectOnce(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         GraderClient<KvRequest> graderClient = cluster.graderClient(25);
@@ -182,11 +178,7 @@ final class Lab2SessionTests {
         }
     }
 
-    @Graded(
-            step = "2B",
-            points = 2,
-            title = "a command with a lower sequence number than the last one is not executed",
-            runs = 5)
+    @Graded(step = "2B", points = 2, rules = "2B.1", runs = 5)
     void aCommandWithALowerSequenceNumberThanTheLastOneIsNotExecuted(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -206,7 +198,7 @@ final class Lab2SessionTests {
         expectValue(cluster, leader, "k", "five!", "a client may skip sequence numbers");
     }
 
-    @Graded(step = "2B", points = 2, title = "clients with similar ids have separate sessions", runs = 3)
+    @Graded(step = "2B", points = 2, rules = "2B.6", runs = 3)
     void clientsWithSimilarIdsHaveSeparateSessions(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -236,7 +228,7 @@ final class Lab2SessionTests {
         expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
     }
 
-    @Graded(step = "2B", points = 3, title = "a very late duplicate has no effect", runs = 2)
+    @Graded(step = "2B", points = 3, rules = "2B.4", runs = 2)
     void aVeryLateDuplicateHasNoEffect(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -265,7 +257,7 @@ final class Lab2SessionTests {
         expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
     }
 
-    @Graded(step = "2B", points = 1, title = "sessions have scopes, and can be copied and dropped", runs = 2)
+    @Graded(step = "2B", points = 1, rules = "2B.7 2B.8 2B.9 2B.10 2B.11", runs = 2)
     void sessionsHaveScopesAndCanBeCopiedAndDropped(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft(new ScopedSessionStore());
         for (int i = 1; i <= 2; i++) {
@@ -334,7 +326,7 @@ final class Lab2SessionTests {
                         + pending.result().get().getError() + " \"" + actual + '"');
     }
 
-    @Graded(step = "2B", points = 2, title = "a client's session does not grow with its commands", runs = 2)
+    @Graded(step = "2B", points = 2, rules = "2B.5", runs = 2)
     void aClientsSessionDoesNotGrowWithItsCommands(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();

@@ -32,7 +32,7 @@ final class Lab2SnapshotTests {
 
     private static final ServiceOptions SHORT_LOG = ServiceOptions.DEFAULT.withCompactAfterBytes(1_000);
 
-    @Graded(step = "2C", points = 3, title = "a restart loses no command and repeats none", runs = 10)
+    @Graded(step = "2C", points = 3, rules = "2C.1", runs = 10)
     void aRestartLosesNoCommandAndRepeatsNone(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
@@ -68,7 +68,7 @@ final class Lab2SnapshotTests {
         reader.expectValue("k", "ABC", Property.EXACTLY_ONCE, "C was appended after the restarts");
     }
 
-    @Graded(step = "2C", points = 2, title = "sessions survive restarts and snapshots", runs = 10)
+    @Graded(step = "2C", points = 2, rules = "2C.5", runs = 10)
     void sessionsSurviveRestartsAndSnapshots(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
@@ -116,7 +116,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 2, title = "the log stays short on every server", runs = 5)
+    @Graded(step = "2C", points = 2, rules = "2C.3", runs = 5)
     void theLogStaysShortOnEveryServer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
@@ -137,7 +137,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 1, title = "the log is compacted only when it has reached the limit", runs = 3)
+    @Graded(step = "2C", points = 1, rules = "2C.4", runs = 3)
     void theLogIsCompactedOnlyWhenItHasReachedTheLimit(KvTrial trial) {
         ServiceOptions longLog = ServiceOptions.DEFAULT.withCompactAfterBytes(40_000);
         KvCluster cluster = trial.cluster(3, longLog);
@@ -187,7 +187,7 @@ final class Lab2SnapshotTests {
         cluster.expect(cluster.snapshotsInstalled() > 0, Property.SIZE_BUDGET, "n" + node + CAUGHT_UP_WITHOUT_SNAPSHOT);
     }
 
-    @Graded(step = "2C", points = 1, title = "a snapshot replaces the whole state", runs = 10)
+    @Graded(step = "2C", points = 1, rules = "2C.6", runs = 10)
     void aSnapshotReplacesTheWholeState(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
@@ -223,7 +223,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 1, title = "client keys cannot overwrite internal data of the server", runs = 3)
+    @Graded(step = "2C", points = 1, rules = "2C.2", runs = 3)
     void clientKeysCannotOverwriteInternalDataOfTheServer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
@@ -272,7 +272,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 1, title = "pending requests get a reply when a snapshot is installed", runs = 10)
+    @Graded(step = "2C", points = 1, rules = "2C.7", runs = 10)
     void pendingRequestsGetAReplyWhenASnapshotIsInstalled(KvTrial trial) {
         ServiceOptions longTimeout =
                 new ServiceOptions(SHORT_LOG.raft(), Duration.ofMinutes(2), SHORT_LOG.compactAfterBytes());
@@ -314,7 +314,7 @@ final class Lab2SnapshotTests {
         expectSnapshotInstalled(cluster, oldLeader);
     }
 
-    @Graded(step = "2C", points = 2, title = "clients get results although all servers crash under load", runs = 10)
+    @Graded(step = "2C", points = 2, runs = 10)
     void clientsGetResultsAlthoughAllServersCrashUnderLoad(KvTrial trial) {
         KvCluster cluster = trial.unreliableCluster(5, SHORT_LOG);
         List<StoreClient> clients = List.of(cluster.client(), cluster.client(), cluster.client());

@@ -43,7 +43,7 @@ final class Lab3HistoryTests {
         return versions;
     }
 
-    @Graded(step = "3C", points = 6, title = "a restart neither loses nor creates versions", runs = 5)
+    @Graded(step = "3C", points = 6, rules = "3C.1", runs = 5)
     void aRestartNeitherLosesNorCreatesVersions(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -70,7 +70,7 @@ final class Lab3HistoryTests {
         cluster.checkHistory(client);
     }
 
-    @Graded(step = "3C", points = 6, title = "a lagging server receives all versions in a snapshot", runs = 5)
+    @Graded(step = "3C", points = 6, runs = 5)
     void aLaggingServerReceivesAllVersionsInASnapshot(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10, SHORT_LOG);
         ConfigCluster.Client client = cluster.client();
@@ -115,11 +115,7 @@ final class Lab3HistoryTests {
         }
     }
 
-    @Graded(
-            step = "3C",
-            points = 4,
-            title = "a restarted server computes the same configurations as the others",
-            runs = 5)
+    @Graded(step = "3C", points = 4, rules = "3C.2", runs = 5)
     void aRestartedServerComputesTheSameConfigurationsAsTheOthers(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 17, SHORT_LOG);
         ConfigCluster.Client client = cluster.client();
@@ -179,7 +175,7 @@ final class Lab3HistoryTests {
         }
     }
 
-    @Graded(step = "3C", points = 5, title = "1,000 versions are kept, and each is written once", runs = 3)
+    @Graded(step = "3C", points = 5, rules = "3C.1 3C.3", runs = 3)
     void aThousandVersionsAreKeptAndEachIsWrittenOnce(ConfigTrial trial) {
         ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 30);
         server.change(ConfigCommands.join(groups(1, 2, 3)));
@@ -234,7 +230,7 @@ final class Lab3HistoryTests {
         }
     }
 
-    @Graded(step = "3C", points = 3, title = "the first command determines the number of buckets", runs = 50)
+    @Graded(step = "3C", points = 3, rules = "3C.4 3C.5 3C.6", runs = 50)
     void theFirstCommandFixesTheNumberOfBuckets(ConfigTrial trial) {
         for (ConfigCommand first : List.of(ConfigCommands.join(groups(1, 2)), ConfigCommands.leave(List.of(4L)))) {
             ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
@@ -294,7 +290,6 @@ final class Lab3HistoryTests {
     @Graded(
             step = "3C",
             points = 9,
-            title = "no version is lost or duplicated when servers crash and logs are compacted",
             runs = 200,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=2", "versions>=8", "answered>=30", "snapshots>=0.1"})

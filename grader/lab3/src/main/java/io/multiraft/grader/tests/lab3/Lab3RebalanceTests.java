@@ -55,11 +55,7 @@ final class Lab3RebalanceTests {
         return new ArrayList<>(Collections.nCopies(buckets, Config.UNASSIGNED));
     }
 
-    @Graded(
-            step = "3A",
-            points = 6,
-            title = "buckets stay balanced with as few moves as possible while groups join and leave",
-            runs = 5)
+    @Graded(step = "3A", points = 6, rules = "3A.1 3A.2 3A.5", runs = 5)
     void bucketsStayBalancedWhileGroupsJoinAndLeave(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
         for (long base : new long[] {0, 100, 1_000, 5_000_000_000L}) {
@@ -80,7 +76,7 @@ final class Lab3RebalanceTests {
         }
     }
 
-    @Graded(step = "3A", points = 8, title = "any assignment is balanced with as few moves as possible", runs = 200)
+    @Graded(step = "3A", points = 8, rules = "3A.1 3A.2 3A.5", runs = 200)
     void anyAssignmentIsBalancedWithAsFewMovesAsPossible(ConfigTrial trial) {
         SimRandom random = trial.random();
         int buckets = 1 + random.nextInt(random.chancePermille(500) ? 12 : 200);
@@ -108,7 +104,7 @@ final class Lab3RebalanceTests {
                         + (gids.size() <= 8 ? "the groups " + gids : gids.size() + " groups"));
     }
 
-    @Graded(step = "3A", points = 6, title = "the result does not depend on the order of the groups", runs = 60)
+    @Graded(step = "3A", points = 6, rules = "3A.4", runs = 60)
     void theResultDoesNotDependOnTheOrderOfTheGroups(ConfigTrial trial) {
         SimRandom random = trial.random();
         Random shuffleRandom = new Random(random.nextLong());
@@ -150,7 +146,7 @@ final class Lab3RebalanceTests {
         }
     }
 
-    @Graded(step = "3A", points = 5, title = "there can be more groups than buckets, or no groups", runs = 3)
+    @Graded(step = "3A", points = 5, rules = "3A.1 3A.3", runs = 3)
     void thereCanBeMoreGroupsThanBucketsOrNoGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
         for (int buckets : new int[] {1, 3, 10}) {
@@ -172,7 +168,7 @@ final class Lab3RebalanceTests {
         }
     }
 
-    @Graded(step = "3A", points = 5, title = "65,536 buckets are balanced over 1,000 groups", runs = 1)
+    @Graded(step = "3A", points = 5, rules = "3A.6", runs = 1)
     void manyBucketsAreBalancedOverManyGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
         List<Long> owners =

@@ -40,7 +40,7 @@ final class Lab3ServiceTests {
     /** The gid of a group with many servers. */
     private static final long LARGE_GID = 1_000_000;
 
-    @Graded(step = "3B", points = 3, title = "version 6 of the book's example is reproduced exactly", runs = 2)
+    @Graded(step = "3B", points = 3, runs = 2)
     void version6OfTheBooksExampleIsReproducedExactly(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -61,7 +61,7 @@ final class Lab3ServiceTests {
         cluster.checkHistory(client);
     }
 
-    @Graded(step = "3B", points = 5, title = "each Join, Leave and Move creates one version", runs = 5)
+    @Graded(step = "3B", points = 5, rules = "3B.2 3B.3 3B.4 3B.5 3B.6 3B.8 3B.9", runs = 5)
     void eachJoinLeaveAndMoveCreatesOneVersion(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -108,7 +108,7 @@ final class Lab3ServiceTests {
         }
     }
 
-    @Graded(step = "3B", points = 5, title = "invalid commands are refused with a reason and change nothing", runs = 3)
+    @Graded(step = "3B", points = 5, rules = "3B.10 3B.11", runs = 3)
     void invalidCommandsAreRefusedWithAReasonAndChangeNothing(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -270,7 +270,7 @@ final class Lab3ServiceTests {
                 .build();
     }
 
-    @Graded(step = "3B", points = 4, title = "a retried command does not create another version", runs = 5)
+    @Graded(step = "3B", points = 4, rules = "3B.12", runs = 5)
     void aRetriedCommandCreatesNoOtherVersion(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -336,7 +336,7 @@ final class Lab3ServiceTests {
                 "Group 2 must not join again, because its Join was refused, but the latest configuration contains it");
     }
 
-    @Graded(step = "3B", points = 4, title = "no command of concurrent clients is lost", runs = 5)
+    @Graded(step = "3B", points = 4, rules = "3B.1", runs = 5)
     void noCommandOfConcurrentClientsIsLost(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(5, 10);
         List<ConfigCluster.Client> clients = new ArrayList<>();
@@ -367,11 +367,7 @@ final class Lab3ServiceTests {
         cluster.checkHistory(clients.get(0));
     }
 
-    @Graded(
-            step = "3B",
-            points = 4,
-            title = "a deposed leader returns no outdated configuration, and its successor knows the latest",
-            runs = 10)
+    @Graded(step = "3B", points = 4, runs = 10)
     void aDeposedLeaderReturnsNoOutdatedConfiguration(ConfigTrial trial) {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
@@ -407,7 +403,6 @@ final class Lab3ServiceTests {
     @Graded(
             step = "3B",
             points = 8,
-            title = "every version follows from the previous one, despite random network faults",
             runs = 160,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=2", "versions>=8", "answered>=30"})

@@ -75,11 +75,7 @@ final class Lab4AvailabilityTests {
                         + " report all buckets as served, although some transfers cannot be complete yet");
     }
 
-    @Graded(
-            step = "4C",
-            points = 6,
-            title = "buckets that do not move are served while their group waits for others",
-            runs = 4)
+    @Graded(step = "4C", points = 6, rules = "4C.1", runs = 4)
     void bucketsThatDoNotMoveAreServedWhileTheirGroupWaitsForOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2, 3);
@@ -109,11 +105,7 @@ final class Lab4AvailabilityTests {
         cluster.expectAllWrites(client, "group " + downGid + " must hand over all data of its buckets");
     }
 
-    @Graded(
-            step = "4C",
-            points = 6,
-            title = "a bucket that its group has received is served while the group waits for others",
-            runs = 4)
+    @Graded(step = "4C", points = 6, rules = "4C.2", runs = 4)
     void aReceivedBucketIsServedWhileItsGroupWaitsForOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2);
@@ -157,7 +149,7 @@ final class Lab4AvailabilityTests {
         cluster.awaitSettled("group " + downGid + " is running again");
     }
 
-    @Graded(step = "4C", points = 4, title = "the transfer of a large bucket does not delay other buckets", runs = 3)
+    @Graded(step = "4C", points = 4, runs = 3)
     void theTransferOfALargeBucketDoesNotDelayOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, ShardOptions.DEFAULT.withChunkBytes(1));
         cluster.join(1, 2);
@@ -188,11 +180,7 @@ final class Lab4AvailabilityTests {
         cluster.expectAllWrites(client, "a bucket must move with all of its data");
     }
 
-    @Graded(
-            step = "4C",
-            points = 1,
-            title = "buckets that a group cannot hand over yet do not delay its other buckets",
-            runs = 1)
+    @Graded(step = "4C", points = 1, rules = "4C.4", runs = 1)
     void bucketsThatAreNotReadyDoNotDelayOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(2);
@@ -222,11 +210,7 @@ final class Lab4AvailabilityTests {
         cluster.expectAllWrites(client, "a bucket must move with all of its data");
     }
 
-    @Graded(
-            step = "4C",
-            points = 6,
-            title = "an unreachable group delays only the buckets that it must hand over or receive",
-            runs = 16)
+    @Graded(step = "4C", points = 6, rules = "4C.3", runs = 16)
     void anUnreachableGroupDelaysOnlyItsOwnTransfers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(4);
         long[] joinedGids =

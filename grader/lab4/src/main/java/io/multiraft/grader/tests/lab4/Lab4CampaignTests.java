@@ -14,7 +14,6 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4A",
             points = 2,
-            title = "commands take effect once, in the group that owns the bucket, despite random faults",
             runs = 50,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=60", "completedByYourClient>=15"})
@@ -25,7 +24,6 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4B",
             points = 4,
-            title = "no write is lost or repeated while buckets move, despite random faults",
             runs = 100,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})
@@ -36,7 +34,6 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4D",
             points = 2,
-            title = "previous owners delete what they handed over, and no write is lost, despite random faults",
             runs = 60,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})

@@ -39,11 +39,7 @@ final class Lab4CrashTests {
                 .withService(ShardOptions.DEFAULT.service().withCompactAfterBytes(3_000));
     }
 
-    @Graded(
-            step = "4B",
-            points = 3,
-            title = "groups that restart during a migration complete it without any client request",
-            runs = 12)
+    @Graded(step = "4B", points = 3, runs = 12)
     void groupsThatRestartDuringAMigrationCompleteIt(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, smallChunksAndLogs());
         cluster.join(1);
@@ -71,11 +67,7 @@ final class Lab4CrashTests {
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
 
-    @Graded(
-            step = "4B",
-            points = 2,
-            title = "a new leader commits the entries of earlier terms without receiving any request",
-            runs = 2)
+    @Graded(step = "4B", points = 2, rules = "4B.18", runs = 2)
     void aNewLeaderCommitsEntriesOfEarlierTermsWithoutAnyRequest(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
@@ -107,11 +99,7 @@ final class Lab4CrashTests {
         cluster.expectAllWrites(client, "all servers are running again");
     }
 
-    @Graded(
-            step = "4B",
-            points = 3,
-            title = "a command that is retried after its bucket has moved takes effect once",
-            runs = 4)
+    @Graded(step = "4B", points = 3, runs = 4)
     void aRetryAfterItsBucketHasMovedTakesEffectOnce(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -216,11 +204,7 @@ final class Lab4CrashTests {
                         + reply.map(each -> each.getError().toString()).orElse("missing"));
     }
 
-    @Graded(
-            step = "4B",
-            points = 2,
-            title = "no write is lost when leaders crash at critical moments of a migration",
-            runs = 12)
+    @Graded(step = "4B", points = 2, runs = 12)
     void noWriteIsLostWhenLeadersCrashAtCriticalMoments(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, smallChunksAndLogs());
         cluster.join(1);
@@ -262,7 +246,7 @@ final class Lab4CrashTests {
         return client.submit(command(Operation.APPEND, key, cluster.uniqueValue(key)));
     }
 
-    @Graded(step = "4B", points = 1, title = "a transfer continues when the previous owner restarts", runs = 3)
+    @Graded(step = "4B", points = 1, runs = 3)
     void aTransferContinuesWhenThePreviousOwnerRestarts(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, smallChunksAndLogs());
         cluster.join(1);

@@ -27,7 +27,7 @@ final class Lab4GarbageTests {
     /** One millisecond, in microseconds. */
     private static final long MS = 1_000;
 
-    @Graded(step = "4D", points = 3, title = "the storage does not grow, however often buckets move", runs = 2)
+    @Graded(step = "4D", points = 3, rules = "4D.6", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
         int keys = 30;
         int valueBytes = 1_000;
@@ -98,7 +98,7 @@ final class Lab4GarbageTests {
                 forMicros, Effect.Delay.ofRequests(List.of("all"), List.of("all"), "Delete", 1_000_000, delayMicros));
     }
 
-    @Graded(step = "4D", points = 4, title = "pending deletions survive crashes of leaders and groups", runs = 3)
+    @Graded(step = "4D", points = 4, rules = "4D.2", runs = 3)
     void pendingDeletionsSurviveCrashesOfLeadersAndGroups(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -127,7 +127,7 @@ final class Lab4GarbageTests {
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
     }
 
-    @Graded(step = "4D", points = 4, title = "a late Delete does not affect a bucket that has returned", runs = 6)
+    @Graded(step = "4D", points = 4, rules = "4D.3", runs = 6)
     void aLateDeleteDoesNotAffectABucketThatHasReturned(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -188,7 +188,7 @@ final class Lab4GarbageTests {
         }
     }
 
-    @Graded(step = "4D", points = 2, title = "a previous owner that is down does not block other groups", runs = 3)
+    @Graded(step = "4D", points = 2, rules = "4D.7 4D.8", runs = 3)
     void aPreviousOwnerThatIsDownDoesNotBlockOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
@@ -223,7 +223,7 @@ final class Lab4GarbageTests {
         cluster.expectAllWrites(client, "no group may delete buckets that it owns");
     }
 
-    @Graded(step = "4D", points = 2, title = "a bucket is deleted only after the new owner has received it", runs = 10)
+    @Graded(step = "4D", points = 2, rules = "4D.1", runs = 10)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
         ShardOptions options = ShardOptions.DEFAULT
                 .withChunkBytes(60)

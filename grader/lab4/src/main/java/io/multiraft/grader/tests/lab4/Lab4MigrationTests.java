@@ -36,11 +36,7 @@ final class Lab4MigrationTests {
     private static final String CONFIG_METHOD =
             ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
-    @Graded(
-            step = "4B",
-            points = 2,
-            title = "a joining group receives its buckets, and a leaving group hands over all of its buckets",
-            runs = 3)
+    @Graded(step = "4B", points = 2, runs = 3)
     void aJoiningGroupReceivesBucketsAndALeavingGroupHandsThemOver(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -67,7 +63,7 @@ final class Lab4MigrationTests {
                 () -> "The new owner of a bucket must execute writes to it, but no bucket was written after a move");
     }
 
-    @Graded(step = "4B", points = 3, title = "a bucket is transferred completely in several chunks", runs = 3)
+    @Graded(step = "4B", points = 3, rules = "4A.2 4B.7 4B.13", runs = 3)
     void aBucketIsTransferredCompletelyInSeveralChunks(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 3, ShardOptions.DEFAULT.withChunkBytes(60));
         cluster.join(1);
@@ -105,7 +101,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 2, title = "two groups can exchange buckets without waiting for each other", runs = 3)
+    @Graded(step = "4B", points = 2, rules = "4B.6", runs = 3)
     void twoGroupsCanExchangeBucketsWithoutWaitingForEachOther(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
@@ -129,11 +125,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(
-            step = "4B",
-            points = 1,
-            title = "a command that follows the loss of its bucket in the log is rejected",
-            runs = 3)
+    @Graded(step = "4B", points = 1, rules = "4B.3", runs = 3)
     void aCommandAfterTheLossOfItsBucketInTheLogIsRejected(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -179,11 +171,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(
-            step = "4B",
-            points = 2,
-            title = "a bucket that returns to a group has the writes of the owners in between",
-            runs = 4)
+    @Graded(step = "4B", points = 2, runs = 4)
     void aBucketThatReturnsHasTheWritesOfTheOwnersInBetween(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
@@ -221,7 +209,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 1, title = "delayed and duplicated chunks change nothing", runs = 4)
+    @Graded(step = "4B", points = 1, rules = "4B.10", runs = 4)
     void delayedAndDuplicatedChunksChangeNothing(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -254,7 +242,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 3, title = "no data is lost when all groups leave", runs = 3)
+    @Graded(step = "4B", points = 3, rules = "4B.15 4B.16 4B.17", runs = 3)
     void noDataIsLostWhenAllGroupsLeave(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2);
@@ -298,7 +286,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 1, title = "a server that has missed configurations catches up", runs = 3)
+    @Graded(step = "4B", points = 1, runs = 3)
     void aServerThatHasMissedConfigurationsCatchesUp(ShardTrial trial) {
         ShardOptions options =
                 ShardOptions.DEFAULT.withService(ShardOptions.DEFAULT.service().withCompactAfterBytes(1_500));
@@ -329,7 +317,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 1, title = "groups catch up on more than a hundred configurations", runs = 1)
+    @Graded(step = "4B", points = 1, rules = "4B.1", runs = 1)
     void groupsCatchUpOnMoreThanAHundredConfigurations(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(700L, 5_000_000_001L), 10, ShardOptions.DEFAULT);
         cluster.join(700, 5_000_000_001L);
@@ -354,7 +342,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 1, title = "leaders limit the rate of polls and retries", runs = 2)
+    @Graded(step = "4B", points = 1, rules = "4B.13", runs = 2)
     void leadersLimitTheRateOfPollsAndRetries(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);

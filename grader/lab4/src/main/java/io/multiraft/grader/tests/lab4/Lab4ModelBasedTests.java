@@ -12,17 +12,12 @@ import io.multiraft.grader.tests.ShardTrial;
  */
 final class Lab4ModelBasedTests {
 
-    @Graded(step = "4A", points = 1, title = "the owner of a bucket is checked when a command is executed")
+    @Graded(step = "4A", points = 1, rules = "4A.4")
     void theOwnerIsCheckedWhenACommandIsExecuted(ShardTrial trial) {
         trial.checkCommandAfterLossOfItsBucket();
     }
 
-    @Graded(
-            step = "4A",
-            points = 1,
-            title = "in every order of events, a group executes exactly the commands on its own buckets",
-            runs = 200,
-            hasRandomRuns = true)
+    @Graded(step = "4A", points = 1, rules = "4A.4 4A.5 4A.6 4A.7 4A.8 4A.one-query", runs = 200, hasRandomRuns = true)
     void aGroupExecutesExactlyTheCommandsOnItsBuckets(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.ROUTING);
     }
@@ -30,7 +25,7 @@ final class Lab4ModelBasedTests {
     @Graded(
             step = "4A",
             points = 1,
-            title = "in every order of replies, timeouts and configurations, a client finds the right group",
+            rules = "4A.10 4A.11 4A.12 4A.13 4A.14 4A.15 4A.16 4A.17 4A.config-client 4A.shard-client",
             runs = 600,
             hasRandomRuns = true)
     void aClientFindsTheRightGroupInEveryOrderOfEvents(ShardTrial trial) {
@@ -40,29 +35,20 @@ final class Lab4ModelBasedTests {
     @Graded(
             step = "4B",
             points = 3,
-            title = "in every order of configurations, chunks and restarts, buckets move completely",
+            rules =
+                    "4A.2 4B.1 4B.2 4B.3 4B.4 4B.5 4B.6 4B.7 4B.8 4B.9 4B.10 4B.11 4B.12 4B.14 4B.15 4B.16 4B.17 4B.18 4B.status",
             runs = 300,
             hasRandomRuns = true)
     void bucketsMoveCompletelyInEveryOrderOfEvents(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.MIGRATION);
     }
 
-    @Graded(
-            step = "4C",
-            points = 2,
-            title = "in every order of events, a group serves each bucket that it has",
-            runs = 100,
-            hasRandomRuns = true)
+    @Graded(step = "4C", points = 2, rules = "4C.1 4C.2", runs = 100, hasRandomRuns = true)
     void aGroupServesEachBucketThatItHas(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.AVAILABILITY);
     }
 
-    @Graded(
-            step = "4D",
-            points = 3,
-            title = "in every order of events, frozen copies are deleted when the new owner has the buckets",
-            runs = 200,
-            hasRandomRuns = true)
+    @Graded(step = "4D", points = 3, rules = "4D.1 4D.2 4D.3 4D.4 4D.5 4D.6 4D.8", runs = 200, hasRandomRuns = true)
     void frozenCopiesAreDeletedWhenTheNextOwnerHasThem(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.GARBAGE);
     }

@@ -52,11 +52,7 @@ final class Lab4RoutingTests {
         return cluster.gids().stream().mapToLong(Long::longValue).toArray();
     }
 
-    @Graded(
-            step = "4A",
-            points = 2,
-            title = "each command is executed by the group that owns the bucket of its key",
-            runs = 4)
+    @Graded(step = "4A", points = 2, rules = "4A.8", runs = 4)
     void eachCommandIsExecutedByTheGroupThatOwnsItsBucket(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(chooseGids(trial), 10, ShardOptions.DEFAULT);
         cluster.join(allGids(cluster));
@@ -82,11 +78,7 @@ final class Lab4RoutingTests {
         cluster.expectAllWrites(cluster.client(), "the configuration has not changed");
     }
 
-    @Graded(
-            step = "4A",
-            points = 2,
-            title = "a server rejects commands on buckets that its group does not own",
-            runs = 3)
+    @Graded(step = "4A", points = 2, rules = "4A.3 4A.5", runs = 3)
     void aServerRejectsCommandsOnBucketsThatItsGroupDoesNotOwn(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         GraderClient<ShardRequest> graderClient = cluster.graderClient(77);
@@ -157,7 +149,7 @@ final class Lab4RoutingTests {
         return reply.orElseThrow();
     }
 
-    @Graded(step = "4A", points = 2, title = "keys of different buckets never collide", runs = 2)
+    @Graded(step = "4A", points = 2, rules = "4A.1", runs = 2)
     void keysOfDifferentBucketsNeverCollide(ShardTrial trial) {
         int nBuckets = 9_000;
         ShardCluster cluster = trial.cluster(List.of(1L), nBuckets, ShardOptions.DEFAULT);
@@ -198,11 +190,7 @@ final class Lab4RoutingTests {
         return Key2BucketID.of(ByteString.copyFromUtf8(key), nBuckets);
     }
 
-    @Graded(
-            step = "4A",
-            points = 2,
-            title = "a client finds the leader of each group, also after the leader has changed",
-            runs = 3)
+    @Graded(step = "4A", points = 2, rules = "4A.12 4A.13", runs = 3)
     void aClientFindsTheLeaderOfEachGroupAndItsSuccessor(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(chooseGids(trial), 10, ShardOptions.DEFAULT);
         cluster.join(allGids(cluster));
@@ -231,11 +219,7 @@ final class Lab4RoutingTests {
                 client, "a majority of each group is running, and the client needs no new configuration");
     }
 
-    @Graded(
-            step = "4A",
-            points = 2,
-            title = "a command waits for a group that owns its bucket, until the deadline",
-            runs = 3)
+    @Graded(step = "4A", points = 2, rules = "4A.15 4A.16", runs = 3)
     void aCommandWaitsForAGroupThatOwnsItsBucket(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(1);
         Duration deadline = Duration.ofSeconds(3);
@@ -268,7 +252,7 @@ final class Lab4RoutingTests {
                         + (waiting.isDone() ? waiting : "got no result"));
     }
 
-    @Graded(step = "4A", points = 2, title = "a client retries with backoff", runs = 2)
+    @Graded(step = "4A", points = 2, rules = "4A.14 4A.one-query", runs = 2)
     void aRoutingClientRetriesWithBackoff(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.disconnectFromConfigServers(2); // so group 2 has no configuration and rejects all commands
@@ -306,11 +290,7 @@ final class Lab4RoutingTests {
                 message.from().equals(client.address()) && message.method().equals(method);
     }
 
-    @Graded(
-            step = "4A",
-            points = 1,
-            title = "a client uses one id and one series of sequence numbers for all groups",
-            runs = 3)
+    @Graded(step = "4A", points = 1, rules = "4A.10", runs = 3)
     void aClientUsesOneIdAndOneSequenceForAllGroups(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
@@ -391,7 +371,7 @@ final class Lab4RoutingTests {
                         + bySequence.size() + " numbers");
     }
 
-    @Graded(step = "4A", points = 1, title = "a group that is down does not affect the other groups", runs = 3)
+    @Graded(step = "4A", points = 1, runs = 3)
     void aGroupThatIsDownDoesNotAffectTheOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2, 3);
@@ -418,11 +398,7 @@ final class Lab4RoutingTests {
         cluster.expectAllWrites(client, "all groups are running again");
     }
 
-    @Graded(
-            step = "4A",
-            points = 1,
-            title = "a restarted group serves its buckets without the config servers",
-            runs = 3)
+    @Graded(step = "4A", points = 1, rules = "4A.9", runs = 3)
     void aRestartedGroupServesWithoutTheConfigServers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);

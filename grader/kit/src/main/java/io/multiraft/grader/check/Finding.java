@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.check;
+
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a check has found, as data. Reports, hints and pages select by its kind, rules and arguments, never by words.
+ *
+ * @param property the violated property
+ * @param facts what has happened; it may consist of several messages of the catalogue
+ */
+public record Finding(Property property, Text facts) {
+
+    /** The kind of a finding whose words are not in the catalogue, for example that of an instructor's own test. */
+    public static final String OTHER_KIND = "other";
+
+    /** The key of the first message that names a rule, or else that of the first message. */
+    public String kind() {
+        return firstWithRules()
+                .or(() -> facts.parts().findFirst())
+                .map(Text::key)
+                .orElse(OTHER_KIND);
+    }
+
+    /** The rules of the handouts of which the code breaks at least one; none if the finding does not show which. */
+    public List<String> rules() {
+        return firstWithRules().map(Text::rules).orElse(List.of());
+    }
+
+    private Optional<Text> firstWithRules() {
+        return facts.parts().filter(part -> !part.rules().isEmpty()).findFirst();
+    }
+
+    /** The values of the arguments with this type. */
+    public Stream<Object> valuesOf(Argument.Type type) {
+        return facts.arguments().stream()
+                .filter(argument -> argument.type() == type)
+                .map(Argument::value)
+                .distinct();
+    }
+
+    /** The numbers of the earlier events of the run that the finding is about. */
+    public List<Long> events() {
+        return valuesOf(Argument.Type.EVENT).map(Long.class::cast).sorted().toList();
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.course;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.google.common.collect.Streams;
+import com.google.common.io.Resources;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A lab, as the resource {@code lab.toml} of its module describes it. The module also has the lab's graded tests, its
+ * {@link Hints}, and the titles of its steps and tests.
+ *
+ * @param name for example {@code lab1}
+ * @param handout path of the handout in the repository
+ * @param layers the layers that the lab's tests use, lowest first
+ * @param classSchedules default number of random runs for each submission of a class
+ * @param steps in the order in which students do them
+ */
+public record LabDescription(
+        String name, String handout, List<Layer> layers, long classSchedules, List<LabStep> steps) {
+
+    /** All labs on the class path, in the order in which students do them. */
+    public static final List<LabDescription> ALL = findAll();
+
+    private static List<LabDescription> findAll() {
+        String resource = LabDescription.class.getPackageName().replace('.', '/') + "/lab.toml";
+        try {
+            return Collections.list(LabDescription.class.getClassLoader().getResources(resource)).stream()
+                    .map(file -> of(readToml(file)))
+                    .sorted(Comparator.comparing(LabDescription::name))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static JsonNode readToml(URL file) {
+        try {
+            return new TomlMapper().readTree(Resources.toString(file, StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot read " + file, e);
+        }
+    }
+
+    private static LabDescription of(JsonNode lab) {
+        return new LabDescription(
+                lab.required("name").asText(),
+                lab.required("handout").asText(),
+                strings(lab.required("layers")).map(Layer::valueOf).toList(),
+                lab.required("classSchedules").asLong(),
+                Streams.stream(lab.required("steps"))
+                        .map(step -> stepOf(lab, step))
+                        .toList());
+    }
+
+    private static LabStep stepOf(JsonNode lab, JsonNode step) {
+        String name = step.required("name").asText();
+        Map<String, String> rules = new LinkedHashMap<>();
+        step.path("rules")
+                .properties()
+                .forEach(rule ->
+                        rules.put(name + "." + rule.getKey(), rule.getValue().asText()));
+        return new LabStep(
+                name,
+                lab.get("name").asText(),
+                lab.get("handout").asText() + "#" + step.required("section").asText(),
+                step.path("optional").asBoolean(),
+                strings(step.path("needs")).toList(),
+                Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())),
+                Collections.unmodifiableMap(rules));
+    }
+
+    static Stream<String> strings(JsonNode array) {
+        return Streams.stream(array).map(JsonNode::asText);
+    }
+
+    /** The lab with this name, if there is one. */
+    public static Optional<LabDescription> find(String name) {
+        return ALL.stream().filter(lab -> lab.name.equals(name)).findFirst();
+    }
+
+    /**
+     * The lab with this name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static LabDescription named(String name) {
+        return find(name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        Text.format("course.no-such-lab", name, ALL.get(0).name, ALL.get(ALL.size() - 1).name)));
+    }
+}
