@@ -27,6 +27,7 @@ public final class Message {
     private final long sentMicros;
     private final boolean sentBeforeFsync;
     private final long deadlineMicros;
+    private long sentEvent;
     private MessageLite parsed;
 
     private Message(
@@ -154,6 +155,15 @@ public final class Message {
     /** Virtual time at which the message was sent, in microseconds. */
     public long sentMicros() {
         return sentMicros;
+    }
+
+    /** Number of the event during which the message was sent, see {@link Simulation#eventCount()}. */
+    public long sentEvent() {
+        return sentEvent;
+    }
+
+    void setSentEvent(long event) {
+        sentEvent = event;
     }
 
     /** Whether the message was sent without waiting for the sender's disk sync. */

@@ -570,6 +570,7 @@ public final class Simulation {
 
     /** Called before observers see the message, so that the trace also contains a message that violates a property. */
     private void recordSend(Message message) {
+        message.setSentEvent(eventCount);
         if (recorder != null) {
             recorder.onSend(message);
             record(message.from(), "sends", text(message));
