@@ -13,6 +13,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
@@ -180,7 +181,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         } else if (step instanceof ClientStep.Wait wait) {
             advanceAndCheck(wait.millis() * MILLI);
         } else {
-            cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
+            cluster.change((ClientStep.ClusterChange) step)
+                    .ifPresent(change -> record(change instanceof Text text ? text : Text.verbatim(change)));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
@@ -15,8 +16,16 @@ import java.util.Optional;
  */
 interface ScriptedCluster {
 
-    /** The name of a group, and the addresses of its servers. */
-    record Group(String name, List<String> servers) {}
+    /** The id of a group, which is 0 in lab 2, and the addresses of its servers. */
+    record Group(long gid, List<String> servers) {
+        Group(String name, List<String> servers) {
+            this(Long.parseLong(name.substring("group ".length())), servers);
+        }
+
+        String name() {
+            return gid == 0 ? "" : "group " + gid;
+        }
+    }
 
     /** All servers of all groups. */
     List<Address> servers();
@@ -61,7 +70,7 @@ interface ScriptedCluster {
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.
      */
-    Optional<String> change(ClientStep.ClusterChange change);
+    Optional<?> change(ClientStep.ClusterChange change);
 
     /** Restarts the config servers and gives each bucket an owner, so that the client can complete each command. */
     void recover();
@@ -71,7 +80,7 @@ interface ScriptedCluster {
         private static final long START_DELAY = 20_000;
 
         private Group group() {
-            return new Group("", servers.stream().map(Address::text).toList());
+            return new Group(0, servers.stream().map(Address::text).toList());
         }
 
         @Override
@@ -130,7 +139,7 @@ interface ScriptedCluster {
         }
 
         @Override
-        public Optional<String> change(ClientStep.ClusterChange change) {
+        public Optional<Text> change(ClientStep.ClusterChange change) {
             return Optional.empty();
         }
 

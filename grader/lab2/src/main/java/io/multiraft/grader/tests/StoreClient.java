@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -28,13 +29,13 @@ public final class StoreClient {
     private final int number;
     private final Address address;
     private final KvCaller caller;
-    private final Function<ByteString, String> keyDescription;
+    private final Function<ByteString, ?> keyDescription;
 
     /**
      * Creates a client.
      *
      * @param caller executes the commands
-     * @param keyDescription describes a key in messages
+     * @param keyDescription describes a key in messages, without an article
      */
     StoreClient(
             SystemUnderTest cluster,
@@ -42,7 +43,7 @@ public final class StoreClient {
             int number,
             Address address,
             KvCaller caller,
-            Function<ByteString, String> keyDescription) {
+            Function<ByteString, ?> keyDescription) {
         this.cluster = cluster;
         this.historyChecker = historyChecker;
         this.number = number;
@@ -78,13 +79,17 @@ public final class StoreClient {
         long startMicros = cluster.simulation.nowMicros();
         cluster.await(TIMEOUT, pending::isDone);
         long waitedMillis = (cluster.simulation.nowMicros() - startMicros) / 1_000;
-        cluster.expect(
+        cluster.require(
                 isExecuted(pending),
                 Property.LIVENESS,
-                () -> "A client must get a result, because there are no faults that affect it, but " + address
-                        + " got none for " + command.getOperation() + " of the "
-                        + keyDescription.apply(command.getKey()) + " in " + waitedMillis + " ms"
-                        + (pending.isDone() ? ". The command ended as " + pending : ""));
+                () -> Text.sentences(
+                        Text.of(
+                                "kv.no-result",
+                                address,
+                                command.getOperation(),
+                                keyDescription.apply(command.getKey()),
+                                waitedMillis),
+                        pending.isDone() ? Text.of("kv.ended-as", pending) : Text.EMPTY));
         return pending.result().orElseThrow();
     }
 
@@ -113,21 +118,30 @@ public final class StoreClient {
     /**
      * Reads {@code key} and fails the run unless its value is {@code value}, which is null if the key must not exist.
      */
-    public void expectValue(String key, String value, Property property, String why) {
+    public void expectValue(String key, String value, Property property, Text why) {
         Optional<String> found = get(key);
-        cluster.expect(
+        cluster.require(
                 found.equals(Optional.ofNullable(value)),
                 property,
-                () -> "The " + keyDescription.apply(ByteString.copyFromUtf8(key)) + " must have "
-                        + describeValue(Optional.ofNullable(value)) + ", because " + why + ", but a read returned "
-                        + describeValue(found));
+                () -> Text.of(
+                        "kv.wrong-value",
+                        keyDescription.apply(ByteString.copyFromUtf8(key)),
+                        describeValue(value),
+                        why,
+                        describeValue(found.orElse(null))));
     }
 
-    private static String describeValue(Optional<String> value) {
-        return value.map(each -> each.length() <= 80
-                        ? "the value \"" + each + '"'
-                        : "a value of " + each.length() + " characters that ends with \""
-                                + each.substring(each.length() - 80) + '"')
-                .orElse("no value");
+    /** Like the method above, with words that are not in the catalogue. */
+    public void expectValue(String key, String value, Property property, String why) {
+        expectValue(key, value, property, Text.verbatim(why));
+    }
+
+    private static Text describeValue(String value) {
+        if (value == null) {
+            return Text.of("kv.no-value");
+        }
+        return value.length() <= 80
+                ? Text.of("kv.value", value)
+                : Text.of("kv.long-value", value.length(), value.substring(value.length() - 80));
     }
 }
