@@ -7,6 +7,7 @@ import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
@@ -201,8 +202,7 @@ public final class RaftRun extends ReplicatedRun {
     void awaitRecovery() {
         boolean mustCommit = schedule.workload(MUST_COMMIT) != 0;
         awaitWhileProgressing(
-                mustCommit ? "some servers have not applied a new command" : "the servers have not agreed on a leader",
-                () -> {
+                mustCommit ? Text.of("raft.new-command-not-applied-by-all") : Text.of("raft.no-agreed-leader"), () -> {
                     proposals.checkAppliedCommands(); // a wrong index would otherwise be reported as a lack of progress
                     boolean hasConverged = hasConverged();
                     if (!hasConverged && mustCommit && !isFinalCommandAccepted()) {
@@ -229,10 +229,10 @@ public final class RaftRun extends ReplicatedRun {
         long term = group.monitor().leaderTerm();
         stopPermanently(leader);
         awaitWhileProgressing(
-                "they have not elected a leader", () -> group.monitor().leaderTerm() > term);
+                Text.of("raft.no-successor"), () -> group.monitor().leaderTerm() > term);
         if (schedule.workload(MUST_COMMIT) != 0) {
             acceptedAfterFaults.clear();
-            awaitWhileProgressing("they have not applied a new command", () -> {
+            awaitWhileProgressing(Text.of("raft.successor-applies-nothing"), () -> {
                 if (!isFinalCommandAccepted()) {
                     proposeFinalCommand();
                 }

@@ -4,9 +4,11 @@ package io.multiraft.grader.campaign;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -52,14 +54,14 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
     }
 
     /** The leader, the commit index and the applied indices, in sentences. */
-    String describe() {
-        StringBuilder description = new StringBuilder(monitor.describeLeader());
-        description
-                .append(" The highest index known to be committed is ")
-                .append(monitor.committedIndex())
-                .append(". Applied indices:");
-        servers.forEach(
-                server -> description.append(' ').append(server).append('=').append(monitor.appliedIndex(server)));
-        return description.append('.').toString();
+    Text state() {
+        return Text.of("raft.group-progress", monitor.leadership(), monitor.committedIndex(), appliedIndices());
+    }
+
+    /** What each server has applied, for example {@code n1=3 n2=0}. */
+    public String appliedIndices() {
+        return servers.stream()
+                .map(server -> server + "=" + monitor.appliedIndex(server))
+                .collect(Collectors.joining(" "));
     }
 }

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.service.ServiceOptions;
@@ -98,8 +99,7 @@ abstract class ReplicatedRun extends ScheduledRun {
         simulation.runUntil(schedule.faultsEndMicros());
         awaitRecovery();
         awaitWhileProgressing(
-                "a client is still waiting for a result",
-                () -> clients.stream().noneMatch(client -> client.hasPendingCommand));
+                Text.of("raft.client-waits"), () -> clients.stream().noneMatch(client -> client.hasPendingCommand));
         checkFinalState();
     }
 
@@ -163,8 +163,7 @@ abstract class ReplicatedRun extends ScheduledRun {
     /** Waits until all servers have applied all committed entries of their group. */
     final void awaitAllApplied() {
         awaitWhileProgressing(
-                "a server has not applied all committed entries",
-                () -> groups().stream().allMatch(ReplicaGroup::isCaughtUp));
+                Text.of("raft.server-lags"), () -> groups().stream().allMatch(ReplicaGroup::isCaughtUp));
     }
 
     /**
@@ -173,7 +172,7 @@ abstract class ReplicatedRun extends ScheduledRun {
      * @param problem a clause that says what is wrong as long as the condition does not hold
      * @throws Violation if the system stops making progress before that, or if it takes too long
      */
-    final void awaitWhileProgressing(String problem, BooleanSupplier condition) {
+    final void awaitWhileProgressing(Text problem, BooleanSupplier condition) {
         long start = simulation.nowMicros();
         long lastProgressAt = start;
         long highestProgress = -1;
@@ -185,18 +184,35 @@ abstract class ReplicatedRun extends ScheduledRun {
                 lastProgressAt = now;
             }
             if (now - lastProgressAt > PROGRESS_TIMEOUT_MICROS || now - start > CONVERGENCE_TIMEOUT_MICROS) {
-                throw stallViolation(describeEndOfFaults() + ", but " + problem + ".");
+                throw stallViolation(despiteRecovery(problem));
             }
             simulation.runUntil(now + POLL_INTERVAL_MICROS);
         }
     }
 
-    /** The beginning of a sentence about what is wrong after the faults. */
-    final String describeEndOfFaults() {
+    /** A sentence that says that {@code problem}, a clause, persists after the faults. */
+    final Text despiteRecovery(Text problem) {
+        return Text.of("raft.not-recovered", endOfFaults(), problem);
+    }
+
+    /** A clause that begins a sentence about what is wrong after the faults. */
+    final Text endOfFaults() {
         return stoppedServer
-                .map(server -> "The test has stopped " + server + ". All other servers can reach each other")
-                .orElse(String.format(
-                        Locale.ROOT, "There have been no faults since %.3f s", schedule.faultsEndMicros() / 1e6));
+                .map(server -> Text.of("raft.server-stopped", server))
+                .orElse(Text.of(
+                        "raft.faults-ended", String.format(Locale.ROOT, "%.3f", schedule.faultsEndMicros() / 1e6)));
+    }
+
+    final String describeEndOfFaults() {
+        return endOfFaults().toString();
+    }
+
+    final void awaitWhileProgressing(String problem, BooleanSupplier condition) {
+        awaitWhileProgressing(Text.verbatim(problem), condition);
+    }
+
+    Violation stallViolation(String problem) {
+        return stallViolation(Text.verbatim(problem));
     }
 
     /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */
@@ -205,16 +221,14 @@ abstract class ReplicatedRun extends ScheduledRun {
     }
 
     /** Creates the violation for a system that makes no progress, or not enough; {@code problem} is a sentence. */
-    Violation stallViolation(String problem) {
-        StringBuilder facts = new StringBuilder(problem);
-        groups().forEach(group -> facts.append(' ').append(group.describe()));
+    Violation stallViolation(Text problem) {
         Stream<Address> servers = groups().stream().flatMap(group -> group.servers().stream());
         Stream<Address> waitingClients =
                 clients.stream().filter(client -> client.hasPendingCommand).map(client -> client.address);
-        facts.append(' ')
-                .append(simulation.describeActivity(
-                        Stream.concat(servers, waitingClients).toList()));
-        return new Violation(Property.LIVENESS, facts.toString());
+        Text states = Text.sentences(groups().stream().map(ReplicaGroup::state).toList());
+        Text activity =
+                simulation.activityOf(Stream.concat(servers, waitingClients).toList());
+        return new Violation(Property.LIVENESS, Text.sentences(problem, states, activity));
     }
 
     @Override

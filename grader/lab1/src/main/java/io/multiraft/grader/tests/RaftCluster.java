@@ -3,10 +3,10 @@ package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
@@ -156,11 +156,8 @@ public final class RaftCluster extends ServerGroup {
             int previous = next;
             next = leader().filter(leader -> leader != previous).orElse(nextReachable(previous));
         }
-        throw new Violation(
-                Property.LIVENESS,
-                "The test has proposed a command repeatedly for " + TIMEOUT_MICROS / 1_000_000
-                        + " s, but fewer than " + Quantity.of(serverCount, "server") + " applied it. " + describeState()
-                        + " " + simulation.describeActivity(members));
+        Text facts = Text.of("raft.command-not-applied", TIMEOUT_MICROS / 1_000_000, serverCount);
+        throw new Violation(Property.LIVENESS, Text.sentences(facts, state(), explainStall()));
     }
 
     private int nextReachable(int node) {

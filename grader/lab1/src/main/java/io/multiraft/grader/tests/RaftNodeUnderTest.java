@@ -21,6 +21,7 @@ import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.RaftConfig;
@@ -173,11 +174,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             long prevLogTerm = start == 0 ? 0 : entries[start - 1].getTerm();
             AppendEntriesReply reply =
                     appendEntries(leader, term, start, prevLogTerm, 0, Arrays.copyOfRange(entries, start, end));
-            expect(
+            require(
                     reply.getSuccess(),
-                    "AppendEntries 4: append the new entries if the log has the entry before them.",
-                    "n1 rejected the entry at index " + (start + 1) + " from n" + leader + ", the leader of term "
-                            + term);
+                    Text.of("raft.must-append"),
+                    Text.of("raft.rejected-entry", start + 1, "n" + leader, term));
         }
     }
 
@@ -220,8 +220,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return pending.reply(parser)
                 .orElseThrow(() -> new Violation(
                         Property.PROTOCOL,
-                        "n1 did not reply to the " + rpc.getBareMethodName() + " from n" + peer + " within "
-                                + REPLY_TIMEOUT_MICROS / 1_000 + " ms. A server must reply to every request."));
+                        Text.of("raft.no-reply", rpc.getBareMethodName(), "n" + peer, REPLY_TIMEOUT_MICROS / 1_000)));
     }
 
     private ScriptedPeer peer(int number) {
@@ -252,8 +251,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 RaftServiceGrpc.getRequestVoteMethod(),
                 vote -> vote.getTerm() >= electionTerm,
                 VOTE_REQUEST_TIMEOUT_MICROS,
-                "a RequestVote of term " + electionTerm + " or higher, although this is longer than the maximum"
-                        + " election timeout");
+                Text.of("raft.awaited-election", electionTerm));
         electionTerm = request.request().getTerm();
         return request;
     }
@@ -297,11 +295,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 return electionTerm;
             }
         }
-        throw new Violation(
-                Property.PROTOCOL,
-                "n1 received the votes of a majority of " + members.size()
-                        + " servers in 20 elections, but never sent an AppendEntries as leader within 100 ms after"
-                        + " the votes.");
+        throw new Violation(Property.PROTOCOL, Text.of("raft.never-leads", members.size()));
     }
 
     /** Whether the node has become the leader of {@code term} or a higher one, or does so within {@code timeout}. */
@@ -315,8 +309,14 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * expected request in the failure message.
      */
     public Incoming<AppendEntriesRequest> awaitAppendEntries(
-            int peer, String description, Predicate<AppendEntriesRequest> filter) {
+            int peer, Text description, Predicate<AppendEntriesRequest> filter) {
         return await(peer, RaftServiceGrpc.getAppendEntriesMethod(), filter, 1_000_000, description);
+    }
+
+    /** Like {@link #awaitAppendEntries(int, Text, Predicate)}, with words that are not in the catalogue. */
+    public Incoming<AppendEntriesRequest> awaitAppendEntries(
+            int peer, String description, Predicate<AppendEntriesRequest> filter) {
+        return awaitAppendEntries(peer, Text.verbatim(description), filter);
     }
 
     /** Takes the next InstallSnapshot that has arrived at {@code n<peer>}; empty if none has. */
@@ -340,14 +340,17 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * lastLogTerm equals the request's term. A candidate has no entry of its new term, so in that case the bug is in
      * the request, not in the log.
      */
+    public static Text ruleForWrongLastEntry(RequestVoteRequest request, Text logRule) {
+        return request.getLastLogTerm() == request.getTerm() ? Text.of("raft.must-name-last-term") : logRule;
+    }
+
+    /** Like {@link #ruleForWrongLastEntry(RequestVoteRequest, Text)}, with words that are not in the catalogue. */
     public static String ruleForWrongLastEntry(RequestVoteRequest request, String logRule) {
-        return request.getLastLogTerm() == request.getTerm()
-                ? "RequestVote: lastLogTerm is the term of the last entry, not the current term (§5.4.1)."
-                : logRule;
+        return ruleForWrongLastEntry(request, Text.verbatim(logRule)).toString();
     }
 
     private <Q> Incoming<Q> await(
-            int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, String description) {
+            int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, Text description) {
         List<Incoming<Q>> received = new ArrayList<>();
         Deque<Q> others = new ArrayDeque<>();
         Predicate<Q> recordingFilter = request -> {
@@ -362,13 +365,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             return !received.isEmpty();
         });
         if (received.isEmpty()) {
+            Text instead = others.isEmpty()
+                    ? simulation.activityOf(members)
+                    : Text.of("raft.sent-instead", rpc.getBareMethodName(), FieldText.of((com.google.protobuf.Message)
+                            others.getLast()));
             throw new Violation(
                     Property.PROTOCOL,
-                    "In the last " + timeoutMicros / 1_000 + " ms, n1 did not send n" + peer + " " + description + ". "
-                            + (others.isEmpty()
-                                    ? simulation.describeActivity(members)
-                                    : "The last " + rpc.getBareMethodName() + " that it sent instead was: "
-                                            + FieldText.of((com.google.protobuf.Message) others.getLast())));
+                    Text.of("raft.not-sent", timeoutMicros / 1_000, "n" + peer, description, instead));
         }
         return received.get(0);
     }
@@ -480,15 +483,23 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     }
 
     /** Fails the run unless {@code holds}; {@code facts} says what happened, {@code rule} what must happen. */
+    public void require(boolean holds, Text rule, Text facts) {
+        require(holds, Property.PROTOCOL, rule, facts);
+    }
+
+    /** Like {@link #require(boolean, Text, Text)}, for violations of another property than {@code PROTOCOL}. */
+    public void require(boolean holds, Property property, Text rule, Text facts) {
+        Violation.require(holds, property, () -> Text.sentences(facts.asSentence(), unexpectedElection(), rule));
+    }
+
+    /** Like {@link #require(boolean, Text, Text)}, with words that are not in the catalogue. */
     public void expect(boolean holds, String rule, String facts) {
         expect(holds, Property.PROTOCOL, rule, facts);
     }
 
-    /** Like {@link #expect(boolean, String, String)}, for violations of another property than {@code PROTOCOL}. */
+    /** Like {@link #require(boolean, Property, Text, Text)}, with words that are not in the catalogue. */
     public void expect(boolean holds, Property property, String rule, String facts) {
-        if (!holds) {
-            throw new Violation(property, facts + ". " + describeUnexpectedElection() + rule);
-        }
+        require(holds, property, Text.verbatim(rule), Text.verbatim(facts));
     }
 
     private void recordSentEntries(AppendEntriesRequest request) {
@@ -508,16 +519,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     }
 
     /** A server that starts an election too early rejects requests that the test expects it to accept. */
-    private String describeUnexpectedElection() {
-        Map.Entry<Long, Long> unexpected = earlyElectionStarts.higherEntry(electionTerm);
-        if (unexpected == null) {
-            return "";
-        }
-        return String.format(
-                Locale.ROOT,
-                "At %.3f s, n1 started an election for term %d. If this was too early,"
-                        + " check the election timer first. ",
-                unexpected.getValue() / 1e6,
-                unexpected.getKey());
+    private Text unexpectedElection() {
+        Map.Entry<Long, Long> start = earlyElectionStarts.higherEntry(electionTerm);
+        return start == null
+                ? Text.EMPTY
+                : Text.of(
+                        "raft.unexpected-election",
+                        String.format(Locale.ROOT, "%.3f", start.getValue() / 1e6),
+                        start.getKey());
     }
 }

@@ -12,12 +12,10 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -92,12 +90,9 @@ public class ServerGroup extends SystemUnderTest {
                 return leader.get();
             }
         }
-        throw new Violation(
-                Property.LIVENESS,
-                "In the last " + TIMEOUT_MICROS / 1_000_000 + " s, no reachable server remained leader and kept"
-                        + " sending heartbeats, although "
-                        + names(reachable()) + " of " + size() + " servers can reach each other. The highest term is "
-                        + monitor.highestTerm() + ". " + simulation.describeActivity(members));
+        Text facts = Text.of(
+                "raft.no-stable-leader", TIMEOUT_MICROS / 1_000_000, reachableNames(), size(), monitor.highestTerm());
+        throw new Violation(Property.LIVENESS, Text.sentences(facts, explainStall()));
     }
 
     /**
@@ -130,41 +125,40 @@ public class ServerGroup extends SystemUnderTest {
      * Waits for a leader. Then, for {@code time}, it must remain leader, and all reachable servers must follow it;
      * {@code why} completes "because …".
      */
-    public void expectStableLeader(Duration time, String why) {
+    public void expectStableLeader(Duration time, Text why) {
         int leader = awaitLeader();
         long term = termLedBy(leader);
         run(time);
-        expect(
+        require(
                 highestReachableTerm() == term,
                 Property.LIVENESS,
-                address(leader) + " must remain the leader of term " + term + ", because " + why
-                        + ", but the highest term is now " + highestReachableTerm()
-                        + monitor.firstCandidateOf(term + 1)
-                                .map(server -> ". The first candidate of term " + (term + 1) + " was " + server)
-                                .orElse(""));
-        expect(
+                Text.sentences(
+                        Text.of("raft.leader-deposed", address(leader), term, why, highestReachableTerm()),
+                        monitor.firstCandidateOf(term + 1)
+                                .map(server -> Text.of("raft.first-candidate", term + 1, server))
+                                .orElse(Text.EMPTY)));
+        require(
                 leader().isPresent(),
                 Property.LIVENESS,
-                address(leader) + ", the leader of term " + term
-                        + ", must send heartbeats at regular intervals, but it has sent none in the last "
-                        + STABLE_TIME.toMillis() + " ms");
+                Text.of("raft.heartbeats-stopped", address(leader), term, STABLE_TIME.toMillis()));
         for (int node : reachable()) {
             long replyTerm = traffic.of(address(node)).lastReplyTerm;
-            expect(
-                    node == leader || replyTerm == term,
-                    Property.LIVENESS,
-                    address(node) + " must reply to AppendEntries of " + address(leader) + ", the leader of term "
-                            + term
-                            + (replyTerm == 0
-                                    ? ", but it has sent no reply with this term"
-                                    : ", but the term of its last reply is " + replyTerm));
+            Text facts = replyTerm == 0
+                    ? Text.of("raft.follower-silent", address(node), address(leader), term)
+                    : Text.of("raft.follower-in-other-term", address(node), address(leader), term, replyTerm);
+            require(node == leader || replyTerm == term, Property.LIVENESS, facts);
         }
     }
 
-    private String names(Collection<Integer> nodes) {
-        return nodes.isEmpty()
-                ? "none"
-                : nodes.stream().map(node -> address(node).text()).collect(Collectors.joining(", "));
+    /** Like {@link #expectStableLeader(Duration, Text)}, with words that are not in the catalogue. */
+    public void expectStableLeader(Duration time, String why) {
+        expectStableLeader(time, Text.verbatim(why));
+    }
+
+    private Text reachableNames() {
+        return reachable().isEmpty()
+                ? Text.of("raft.no-servers")
+                : Text.list(reachable().stream().map(this::address).toList());
     }
 
     /** The highest term that had a leader. */
@@ -226,11 +220,10 @@ public class ServerGroup extends SystemUnderTest {
         while (!await(Duration.ofSeconds(1), this::isCaughtUp) && simulation.nowMicros() < deadline) {
             requestNewEntry();
         }
-        expect(
+        require(
                 isCaughtUp(),
                 Property.LIVENESS,
-                "All running servers must apply all committed entries. The test has waited for "
-                        + TIMEOUT_MICROS / 1_000_000 + " s, but some have not applied them. " + describeState());
+                () -> Text.of("raft.not-caught-up", TIMEOUT_MICROS / 1_000_000, state()));
     }
 
     /** Sends the leader a command, so that it appends an entry. Does nothing in labs 1 and 4. */
@@ -247,13 +240,17 @@ public class ServerGroup extends SystemUnderTest {
      * Fails the run if an entry after {@code index} is committed within {@code time}; {@code why} completes
      * "because …".
      */
-    public void expectNothingCommittedAfter(long index, Duration time, String why) {
+    public void expectNothingCommittedAfter(long index, Duration time, Text why) {
         run(time);
-        expect(
-                monitor.committedIndex() <= index,
+        require(
+                commitIndex() <= index,
                 Property.STATE_MACHINE_SAFETY,
-                "No entry after index " + index + " may be committed, because " + why + ", but index "
-                        + monitor.committedIndex() + " is");
+                Text.of("raft.committed-in-minority", index, why, commitIndex()));
+    }
+
+    /** Like {@link #expectNothingCommittedAfter(long, Duration, Text)}, with words that are not in the catalogue. */
+    public void expectNothingCommittedAfter(long index, Duration time, String why) {
+        expectNothingCommittedAfter(index, time, Text.verbatim(why));
     }
 
     /** Number of snapshots installed so far. */
@@ -437,13 +434,10 @@ public class ServerGroup extends SystemUnderTest {
         return simulation.activityOf(members);
     }
 
-    final String describeState() {
-        StringBuilder state = new StringBuilder(leader().map(
-                        leader -> address(leader) + " is the leader of term " + termLedBy(leader))
-                .orElse("No reachable server is sending heartbeats in the newest term of the reachable servers"));
-        state.append(". Reachable servers: ").append(names(reachable()));
-        state.append(". Commit index: ").append(monitor.committedIndex()).append(". Applied:");
-        members.forEach(member -> state.append(' ').append(member).append('=').append(monitor.appliedIndex(member)));
-        return state.append('.').toString();
+    /** The leader, the reachable servers, the commit index and the applied indices, in sentences. */
+    final Text state() {
+        Text leadership = leader().map(leader -> Text.of("raft.reachable-leader", address(leader), termLedBy(leader)))
+                .orElse(Text.of("raft.no-reachable-leader"));
+        return Text.of("raft.group-state", leadership, reachableNames(), commitIndex(), group.appliedIndices());
     }
 }

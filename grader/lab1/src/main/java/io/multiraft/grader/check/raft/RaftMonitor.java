@@ -6,6 +6,7 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -77,20 +78,23 @@ public final class RaftMonitor implements Observer {
         return group.leader();
     }
 
-    /** Who leads the group now, as a sentence. A leader is deposed as soon as a higher term has begun. */
+    /** The words of {@link #leadership}. */
     public String describeLeader() {
+        return leadership().toString();
+    }
+
+    /** Who leads the group now, as a sentence. A leader is deposed as soon as a higher term has begun. */
+    public Text leadership() {
         if (group.size() == 1) {
             // terms and leaders are known only from the messages between servers
-            return "The group has only one server.";
+            return Text.of("raft.only-one-server");
         } else if (leaderTerm() == 0) {
-            return "No server has sent AppendEntries yet; the highest term in a request is " + highestTerm() + ".";
+            return Text.of("raft.no-leader-yet", highestTerm());
         } else if (highestTerm() > leaderTerm()) {
-            return "No server has sent AppendEntries in a term after " + leaderTerm()
-                    + ", but there was an election in term "
-                    + highestTerm() + ".";
+            return Text.of("raft.election-without-leader", leaderTerm(), highestTerm());
         }
-        return leader().map(leader -> leader + " was elected in term " + leaderTerm() + ", the latest election.")
-                .orElse("The latest leader, that of term " + leaderTerm() + ", has crashed.");
+        return leader().map(leader -> Text.of("raft.latest-leader", leader, leaderTerm()))
+                .orElse(Text.of("raft.leader-crashed", leaderTerm()));
     }
 
     /** The server that first asked for votes in {@code term}; empty if none has. */
