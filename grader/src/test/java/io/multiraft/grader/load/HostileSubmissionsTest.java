@@ -82,8 +82,9 @@ class HostileSubmissionsTest {
         }
         return String.join(
                 "\n",
-                Stream.of(findings.forbidden(), findings.nondeterministic())
+                Stream.of(findings.forbiddenUses(), findings.nondeterministicUses())
                         .flatMap(List::stream)
+                        .map(Object::toString)
                         .toList());
     }
 }

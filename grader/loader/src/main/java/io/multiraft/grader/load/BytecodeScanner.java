@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import com.google.common.base.Ascii;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,11 +47,11 @@ public final class BytecodeScanner {
     /** Limits the findings of each kind. Small sources could otherwise fill the memory by repeating a long name. */
     private static final int MAX_FINDINGS = 100;
 
-    private static final int MAX_USE_LENGTH = 400;
+    private static final int MAX_NAME_LENGTH = 200;
 
-    private final Set<String> forbidden = new LinkedHashSet<>();
-    private final Set<String> nondeterministic = new LinkedHashSet<>();
-    private final Set<String> exits = new LinkedHashSet<>();
+    private final Set<Text> forbidden = new LinkedHashSet<>();
+    private final Set<Text> nondeterministic = new LinkedHashSet<>();
+    private final Set<Text> exits = new LinkedHashSet<>();
     private final TypeHierarchy types;
 
     private BytecodeScanner(TypeHierarchy types) {
@@ -61,36 +61,56 @@ public final class BytecodeScanner {
     /**
      * The first {@value #MAX_FINDINGS} findings of each kind, without duplicates.
      *
-     * @param forbidden uses that could affect the machine, other tests or the grading, each with advice on what to use
+     * @param forbiddenUses uses that could affect the machine, other tests or the grading, each with advice on what to use
      *     instead; such code must not be run
-     * @param nondeterministic uses that make the result of a run depend on more than its seed, each with advice on what
+     * @param nondeterministicUses uses that make the result of a run depend on more than its seed, each with advice on what
      *     to use instead
-     * @param exits calls that end the process; they are allowed, because the grader detects them when it runs the code
+     * @param exitCalls calls that end the process; they are allowed, because the grader detects them when it runs the code
      */
-    public record Findings(List<String> forbidden, List<String> nondeterministic, List<String> exits) {
-
-        /** Why the code must not be run; empty if it may be run. */
-        public Optional<String> reasonNotRun() {
-            return forbidden.stream()
-                    .findFirst()
-                    .map(first -> "the code was not run: " + first + describeOthers(forbidden));
+    public record Findings(List<Text> forbiddenUses, List<Text> nondeterministicUses, List<Text> exitCalls) {
+        /** Why the code must not be run; empty if it may. */
+        public Optional<Text> refusal() {
+            return summary(forbiddenUses).map(uses -> Text.of("load.not-run", uses));
         }
 
-        /** Says how many findings follow the first one, in the form {@code " (and 2 more)"}; empty if none do. */
-        public static String describeOthers(List<String> findings) {
-            String atLeast = findings.size() >= MAX_FINDINGS ? "at least " : "";
-            return findings.size() <= 1 ? "" : " (and " + atLeast + (findings.size() - 1) + " more)";
+        /** The first of {@code uses} and the number of the others; empty if there are none. */
+        public static Optional<Text> summary(List<Text> uses) {
+            if (uses.size() <= 1) {
+                return uses.stream().findFirst();
+            }
+            return Optional.of(
+                    uses.size() >= MAX_FINDINGS
+                            ? Text.of("load.and-at-least-more", uses.get(0), uses.size() - 1)
+                            : Text.of("load.and-more", uses.get(0), uses.size() - 1));
         }
 
-        /**
-         * Checks that the code may be run.
-         *
-         * @throws ImplementationException if it must not be run
-         */
+        /** Throws an {@link ImplementationException} if the code must not be run. */
         public void requireAllowed() {
-            reasonNotRun().ifPresent(reason -> {
+            refusal().ifPresent(reason -> {
                 throw new ImplementationException(ImplementationException.Kind.CODE, reason);
             });
+        }
+
+        /** The words of {@link #refusal}. */
+        public Optional<String> reasonNotRun() {
+            return refusal().map(Text::toString);
+        }
+
+        /** The words of {@link #nondeterministicUses}. */
+        public List<String> nondeterministic() {
+            return nondeterministicUses.stream().map(Text::toString).toList();
+        }
+
+        /** The words of {@link #exitCalls}. */
+        public List<String> exits() {
+            return exitCalls.stream().map(Text::toString).toList();
+        }
+
+        /** The words that {@link #summary} adds to the first finding. */
+        public static String describeOthers(List<String> findings) {
+            return summary(findings.stream().map(each -> Text.EMPTY).toList())
+                    .map(Text::toString)
+                    .orElse("");
         }
     }
 
@@ -116,8 +136,7 @@ public final class BytecodeScanner {
         try {
             return scan(classes);
         } catch (StackOverflowError e) {
-            return new Findings(
-                    List.of("its types or calls are nested too deeply to be examined"), List.of(), List.of());
+            return new Findings(List.of(Text.of("load.nested-too-deeply")), List.of(), List.of());
         }
     }
 
@@ -130,13 +149,15 @@ public final class BytecodeScanner {
                 List.copyOf(scanner.forbidden), List.copyOf(scanner.nondeterministic), List.copyOf(scanner.exits));
     }
 
-    private void report(Restriction restriction, String use) {
-        add(restriction.isForbidden() ? forbidden : nondeterministic, use, ": " + restriction.advice());
+    private void report(Restriction restriction, Text use) {
+        add(
+                restriction.isForbidden() ? forbidden : nondeterministic,
+                Text.of("load.restricted", use, restriction.advice()));
     }
 
-    private static void add(Set<String> findings, String use, String advice) {
+    private static void add(Set<Text> findings, Text finding) {
         if (findings.size() < MAX_FINDINGS) {
-            findings.add(Ascii.truncate(use, MAX_USE_LENGTH, "…") + advice);
+            findings.add(finding.limitedTo(MAX_NAME_LENGTH));
         }
     }
 
@@ -151,10 +172,10 @@ public final class BytecodeScanner {
     private void scanClass(ClassNode type) {
         for (MethodNode method : type.methods) {
             if ((method.access & Opcodes.ACC_NATIVE) != 0) {
-                report(Restriction.PROCESS, type.sourceFile + " declares the native method " + method.name);
+                report(Restriction.PROCESS, Text.of("load.native-method", type.sourceFile, method.name));
             }
             if (method.name.equals("finalize") && method.desc.equals("()V")) {
-                report(Restriction.GARBAGE_COLLECTOR, type.sourceFile + " declares the method finalize");
+                report(Restriction.GARBAGE_COLLECTOR, Text.of("load.finalizer", type.sourceFile));
             }
             if ((type.access & Opcodes.ACC_INTERFACE) != 0 && (method.access & Opcodes.ACC_STATIC) == 0) {
                 checkImplementations(type, method);
@@ -164,16 +185,17 @@ public final class BytecodeScanner {
         Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
                 .filter(supertype -> !types.isOwn(supertype))
                 .forEach(supertype -> NodeApi.restrictionAgainstExtending(supertype)
-                        .ifPresent(restriction -> report(
-                                restriction, type.sourceFile + " declares a subtype of " + displayName(supertype))));
+                        .ifPresent(restriction ->
+                                report(restriction, Text.of("load.subtype", type.sourceFile, displayName(supertype)))));
     }
 
     /** A class can implement a method of an interface by inheriting a restricted method from a library. */
     private void checkImplementations(ClassNode type, MethodNode method) {
         types.libraryImplementations(type.name, method.name, method.desc)
                 .forEach(library -> NodeApi.restrictionAgainstUsing(library, library, method.name, method.desc)
-                        .ifPresent(restriction ->
-                                report(restriction, type.sourceFile + " uses " + displayName(library, method.name))));
+                        .ifPresent(restriction -> report(
+                                restriction,
+                                Text.of("load.uses", type.sourceFile, displayName(library, method.name)))));
     }
 
     private final class MethodScanner {
@@ -190,7 +212,7 @@ public final class BytecodeScanner {
             for (TryCatchBlockNode block : method.tryCatchBlocks) {
                 if (block.type != null && MACHINE_ERRORS.contains(block.type)) {
                     current = block.handler;
-                    report(Restriction.ENVIRONMENT, location() + " catches " + displayName(block.type));
+                    report(Restriction.ENVIRONMENT, Text.of("load.catches", location(), displayName(block.type)));
                 }
             }
             for (AbstractInsnNode instruction : method.instructions) {
@@ -223,26 +245,30 @@ public final class BytecodeScanner {
             checkMember(field.owner, field.name, field.desc);
             boolean initialises = method.name.equals("<clinit>") && field.owner.equals(type.name);
             if (field.getOpcode() == Opcodes.PUTSTATIC && !initialises) {
-                report(Restriction.STATIC_STATE, location() + " changes the static field " + field.name);
+                report(Restriction.STATIC_STATE, Text.of("load.changes-static-field", location(), field.name));
             }
         }
 
         private void checkType(String used) {
             if (!types.isOwn(used) && !used.startsWith("[")) {
                 NodeApi.restrictionAgainstUsing(used)
-                        .ifPresent(restriction -> report(restriction, location() + " uses " + displayName(used)));
+                        .ifPresent(restriction ->
+                                report(restriction, Text.of("load.uses", location(), displayName(used))));
             }
         }
 
         private void checkMember(String owner, String name, String descriptor) {
             String declaring = types.declaringType(owner, name, descriptor);
             if (EXIT_METHODS.contains(declaring + "." + name)) {
-                add(exits, location() + " uses " + displayName(declaring, name), "");
+                add(exits, Text.of("load.uses", location(), displayName(declaring, name)));
             }
             restrictionAgainstUsing(owner, declaring, name, descriptor)
                     .ifPresent(restriction -> report(
                             restriction,
-                            location() + " uses " + displayName(types.isOwn(owner) ? declaring : owner, name)));
+                            Text.of(
+                                    "load.uses",
+                                    location(),
+                                    displayName(types.isOwn(owner) ? declaring : owner, name))));
         }
 
         private Optional<Restriction> restrictionAgainstUsing(

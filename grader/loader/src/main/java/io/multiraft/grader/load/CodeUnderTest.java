@@ -2,13 +2,14 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.sim.ThrowableSummary;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Distinguishes code under test from the rest of the program in stack traces. */
 public final class CodeUnderTest {
-    private static final Pattern CLASSES = Pattern.compile("io\\.multiraft\\.(lab[1-4]|solutions)\\..*");
+    private static final Pattern CLASSES = Pattern.compile("io\\.multiraft\\.(lab\\d|solutions)\\..*");
 
     /** Makes the calls of an isolated submission, so its frame stands for the frames of that submission. */
     private static final String ISOLATED_CALLER = "io.multiraft.grader.isolation.Endpoint";
@@ -36,31 +37,46 @@ public final class CodeUnderTest {
     }
 
     /** What was thrown, its place in the code under test, and the same for each cause. */
-    public static String describe(ThrowableSummary thrown) {
-        StringBuilder text = new StringBuilder(thrown.text()).append(location(thrown.frames()));
-        for (ThrowableSummary cause : thrown.causes()) {
-            text.append("; caused by ").append(cause.text()).append(location(cause.frames()));
+    public static Text description(ThrowableSummary thrown) {
+        Text text = Text.of("load.exception", thrown.text(), place(thrown.frames()));
+        for (var cause : thrown.causes()) {
+            text = Text.of("load.caused-by", text, cause.text(), place(cause.frames()));
         }
-        return text.toString();
+        return text;
+    }
+
+    /** The words of {@link #description}. */
+    public static String describe(ThrowableSummary thrown) {
+        return description(thrown).toString();
+    }
+
+    /** The words of {@link #place}. */
+    public static String location(List<StackTraceElement> frames) {
+        return place(frames).toString();
     }
 
     /**
      * Describes the innermost frame of the code under test and its callers, in the form {@code " at …"}. If there is no
      * such frame, describes the innermost frame outside of the Java library. Empty if there is neither.
      */
-    public static String location(List<StackTraceElement> frames) {
+    public static Text place(List<StackTraceElement> frames) {
         return innermostFrame(frames)
-                .map(frame -> " at " + withoutLoader(frame) + callers(frame, frames))
                 .or(() -> frames.stream()
                         .filter(frame -> !frame.getClassName().startsWith("java."))
-                        .findFirst()
-                        .map(frame -> " at " + withoutLoader(frame)))
-                .orElse("");
+                        .findFirst())
+                .map(frame -> place(withoutLoader(frame), callers(frame, frames)))
+                .orElse(Text.EMPTY);
+    }
+
+    private static Text place(String frame, List<String> callers) {
+        return callers.isEmpty()
+                ? Text.of("load.at", frame)
+                : Text.of("load.at-called-from", frame, Text.list(callers));
     }
 
     /** The closest callers of {@code innermost} that belong to code under test. */
-    private static String callers(StackTraceElement innermost, List<StackTraceElement> frames) {
-        List<String> callers = frames.stream()
+    private static List<String> callers(StackTraceElement innermost, List<StackTraceElement> frames) {
+        return frames.stream()
                 .filter(frame -> CLASSES.matcher(frame.getClassName()).matches())
                 .filter(frame -> frame.getLineNumber() > 0) // generated methods have no line numbers
                 .map(CodeUnderTest::fileAndLine)
@@ -68,7 +84,6 @@ public final class CodeUnderTest {
                 .filter(place -> !place.equals(fileAndLine(innermost)))
                 .limit(MAX_CALLERS)
                 .toList();
-        return callers.isEmpty() ? "" : ", called from " + String.join(", ", callers);
     }
 
     private static String fileAndLine(StackTraceElement frame) {

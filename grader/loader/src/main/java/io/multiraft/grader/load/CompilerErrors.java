@@ -3,6 +3,7 @@ package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,6 @@ import javax.tools.JavaFileObject;
 
 /** Turns the errors of the compiler into a message, and explains those whose cause it does not name. */
 final class CompilerErrors {
-    private static final String LIMITS =
-            "code is compiled as Java 17 with no further libraries, whichever JDK is installed;"
-                    + " List.getFirst() and Lombok, for example, are not available";
 
     private static final Pattern ILLEGAL_CHARACTER = Pattern.compile("illegal character: '\\\\u(\\p{XDigit}{4})'");
 
@@ -33,40 +31,45 @@ final class CompilerErrors {
      * The errors in the format of javac, with paths relative to the repository of the sources. The lines after the first
      * one of each error are indented, so that a quoted line of the source cannot pass for a line of the report.
      */
-    static String describe(
+    static Text describe(
             SourceTree tree, List<Diagnostic<? extends JavaFileObject>> diagnostics, String compilerOutput) {
         List<Diagnostic<? extends JavaFileObject>> errors = diagnostics.stream()
                 .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
                 .toList();
         if (errors.isEmpty()) {
-            String reason = compilerOutput
+            Text reason = compilerOutput
                     .lines()
                     .filter(line -> line.matches("[\\w.]+(Error|Exception)\\b.*"))
                     .findFirst()
-                    .orElse("no reason given");
-            return "the compiler failed on " + tree.repository().relativize(tree.folder()) + ": " + reason;
+                    .map(Text::verbatim)
+                    .orElse(Text.of("load.no-reason"));
+            return Text.of("load.compiler-failed", tree.repository().relativize(tree.folder()), reason);
         }
-        List<String> lines = new ArrayList<>();
+        List<Object> lines = new ArrayList<>();
         errors.forEach(error -> lines.add(error.toString()
                 .replace(tree.repository() + File.separator, "")
                 .lines()
                 .collect(Collectors.joining("\n  | "))));
-        encodingRemark(tree).ifPresent(remark -> lines.add("note: " + remark));
+        encodingRemark(tree).ifPresent(remark -> lines.add(note(remark)));
         errors.stream()
                 .flatMap(error -> characterRemark(error).stream())
                 .findFirst()
-                .ifPresent(remark -> lines.add("note: " + remark));
+                .ifPresent(remark -> lines.add(note(remark)));
         if (errors.stream().anyMatch(CompilerErrors::mayExceedLimits)) {
-            lines.add("note: " + LIMITS);
+            lines.add(note(Text.of("load.java-17-only")));
         }
-        lines.add(errors.size()
-                + (errors.size() == 1 ? " error: " : " errors: ")
-                + "the code does not compile"
-                + (errors.size() > 3 ? "; fix the first error first, it may cause others" : ""));
-        return String.join("\n", lines);
+        lines.add(
+                errors.size() > 3
+                        ? Text.of("load.many-compiler-errors", errors.size())
+                        : Text.of("load.compiler-errors", errors.size()));
+        return Text.join("text.join.lines", lines);
     }
 
-    private static Optional<String> encodingRemark(SourceTree tree) {
+    private static Text note(Text remark) {
+        return Text.of("load.note", remark);
+    }
+
+    private static Optional<Text> encodingRemark(SourceTree tree) {
         return tree.files().stream()
                 .flatMap(file ->
                         TextFile.decode(FileAccess.readBytes(file))
@@ -76,13 +79,12 @@ final class CompilerErrors {
     }
 
     /** An input method for Chinese types full-width punctuation, and text from a web page has no-break spaces. */
-    private static Optional<String> characterRemark(Diagnostic<?> error) {
+    private static Optional<Text> characterRemark(Diagnostic<?> error) {
         Matcher illegal = ILLEGAL_CHARACTER.matcher(error.getMessage(Locale.ROOT));
         return Optional.of(illegal)
                 .filter(Matcher::find)
                 .map(found -> Character.getName(Integer.parseInt(found.group(1), 16)))
-                .map(name -> "\\u" + illegal.group(1) + " is the character \"" + name.toLowerCase(Locale.ROOT)
-                        + "\"; outside comments and strings, type punctuation and spaces in ASCII");
+                .map(name -> Text.of("load.illegal-character", illegal.group(1), name.toLowerCase(Locale.ROOT)));
     }
 
     /**

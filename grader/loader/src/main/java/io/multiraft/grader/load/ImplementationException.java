@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import io.multiraft.grader.text.Text;
+
 /** An implementation cannot be found, compiled or loaded. The message is printed to the user. */
 public final class ImplementationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -15,10 +17,23 @@ public final class ImplementationException extends RuntimeException {
 
     private final Kind kind;
 
-    /** Creates an exception; users must be able to understand {@code message}. */
-    public ImplementationException(Kind kind, String message) {
-        super(message.replaceAll("[\\p{C}&&[^\n\t]]", "?")); // names of files can contain control characters
+    private final transient Text text;
+
+    /** Creates an exception; users must be able to understand {@code text}. */
+    public ImplementationException(Kind kind, Text text) {
+        super(text.toString().replaceAll("[\\p{C}&&[^\n\t]]", "?")); // names of files can contain control characters
         this.kind = kind;
+        this.text = text;
+    }
+
+    /** Creates an exception from the words of one that another process has thrown. */
+    public ImplementationException(Kind kind, String message) {
+        this(kind, Text.verbatim(message));
+    }
+
+    /** The message as a value. Like the message, it has no control characters. */
+    public Text text() {
+        return text.toString().equals(getMessage()) ? text : Text.verbatim(getMessage());
     }
 
     /** The kind of problem. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.config.ConfigFactory;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.raft.RaftFactory;
@@ -18,16 +19,6 @@ import java.util.stream.Stream;
 
 /** The factories of the layers under test. Each layer is loaded when one of its factories is first requested. */
 public final class Implementations {
-    /** The factories that a submission implements, with the layer that contains each of them. */
-    private static final Map<Class<?>, Layer> LAYERS = Map.of(
-            RaftFactory.class, Layer.RAFT,
-            ServiceFactory.class, Layer.KV,
-            KvStoreFactory.class, Layer.KV,
-            KvClientFactory.class, Layer.KV_CLIENT,
-            ConfigFactory.class, Layer.CONFIG,
-            ShardFactory.class, Layer.SHARD,
-            ShardClientFactory.class, Layer.SHARD_CLIENT);
-
     /** Provides factories. */
     @FunctionalInterface
     public interface Source {
@@ -58,7 +49,7 @@ public final class Implementations {
     private static Source loadingFrom(Function<Layer, CompiledPackage> packageOf) {
         Map<CompiledPackage, LayerClassLoader> loaders = new HashMap<>();
         return type -> loaders.computeIfAbsent(
-                        packageOf.apply(LAYERS.get(type)),
+                        packageOf.apply(Layer.providing(type)),
                         key -> new LayerClassLoader(
                                 Path.of(key.folder()), key.packageName(), Implementations.class.getClassLoader()))
                 .createFactory(type);
@@ -96,9 +87,7 @@ public final class Implementations {
                 .filter(folder -> Files.isExecutable(folder.resolve("lab")))
                 .findFirst()
                 .orElseThrow(() -> new ImplementationException(
-                        ImplementationException.Kind.NOT_FOUND,
-                        "neither " + here + " nor a folder above it is a repository of the labs"
-                                + ": set the VM option -Dlab.home=FOLDER to the root folder of the repository"));
+                        ImplementationException.Kind.NOT_FOUND, Text.of("load.no-repository", here)));
     }
 
     /** The Raft under test. */
@@ -138,7 +127,7 @@ public final class Implementations {
 
     /** Whether the classes under test contain the layer of {@code factory}. */
     public boolean contains(Class<?> factory) {
-        return layers.contains(LAYERS.get(factory));
+        return layers.stream().anyMatch(layer -> layer.factories().contains(factory));
     }
 
     /** The factory with this type. */

@@ -5,6 +5,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.compat.EarlierApi;
 import io.multiraft.grader.files.SizeLimit;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -90,8 +91,7 @@ final class Javac {
     private Attempt attempt(List<Path> classPath) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new IllegalStateException(
-                    "this Java installation has no compiler: install a JDK and set JAVA_HOME to its folder");
+            throw new IllegalStateException(Text.format("load.no-compiler"));
         }
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         try (StandardJavaFileManager files =
@@ -112,8 +112,7 @@ final class Javac {
                     .call();
             if (limit.isExceeded()) {
                 throw new ImplementationException(
-                        ImplementationException.Kind.CODE,
-                        "the compiled classes are too large; at most " + (MAX_CLASS_BYTES >> 20) + " MB are allowed");
+                        ImplementationException.Kind.CODE, Text.of("load.classes-too-large", MAX_CLASS_BYTES >> 20));
             }
             return new Attempt(compiled, diagnostics.getDiagnostics(), output.toString());
         }

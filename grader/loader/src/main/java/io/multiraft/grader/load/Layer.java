@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import io.multiraft.config.ConfigFactory;
+import io.multiraft.kv.KvClientFactory;
+import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.service.ServiceFactory;
+import io.multiraft.shard.ShardClientFactory;
+import io.multiraft.shard.ShardFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -8,26 +15,30 @@ import java.util.stream.Stream;
 /** A part of the system whose implementation can be chosen separately. */
 public enum Layer {
     /** The Raft consensus protocol. */
-    RAFT("lab1", "lab1-raft", "raft"),
+    RAFT("lab1", "lab1-raft", "raft", RaftFactory.class),
     /** The replicated service and the key-value store. */
-    KV("lab2", "lab2-kv", "kv"),
+    KV("lab2", "lab2-kv", "kv", ServiceFactory.class, KvStoreFactory.class),
     /** The client of the key-value store. */
-    KV_CLIENT("lab2", "lab2-kv", "client"),
+    KV_CLIENT("lab2", "lab2-kv", "client", KvClientFactory.class),
     /** The config server. */
-    CONFIG("lab3", "lab3-configserver", "config"),
+    CONFIG("lab3", "lab3-configserver", "config", ConfigFactory.class),
     /** The sharded service: ownership and transfer of buckets. */
-    SHARD("lab4", "lab4-shardkv", "shard"),
+    SHARD("lab4", "lab4-shardkv", "shard", ShardFactory.class),
     /** The client of the sharded key-value store. */
-    SHARD_CLIENT("lab4", "lab4-shardkv", "client");
+    SHARD_CLIENT("lab4", "lab4-shardkv", "client", ShardClientFactory.class);
 
     private final String lab;
     private final String module;
     private final String label;
 
-    Layer(String lab, String module, String label) {
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<Class<?>> factories;
+
+    Layer(String lab, String module, String label, Class<?>... factories) {
         this.lab = lab;
         this.module = module;
         this.label = label;
+        this.factories = List.of(factories);
     }
 
     /** The lab in which the layer is written, for example {@code lab1}; also the last part of its package name. */
@@ -43,6 +54,19 @@ public enum Layer {
     /** Name of the layer in options and reports. The clients of both stores share one label. */
     public String label() {
         return label;
+    }
+
+    /** The interfaces that an implementation of the layer provides. */
+    List<Class<?>> factories() {
+        return factories;
+    }
+
+    /** The layer that provides {@code factory}. */
+    static Layer providing(Class<?> factory) {
+        return Stream.of(values())
+                .filter(layer -> layer.factories.contains(factory))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Whether the layer is written in {@code labName}. */

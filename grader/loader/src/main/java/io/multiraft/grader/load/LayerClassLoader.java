@@ -3,6 +3,7 @@ package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.sim.ThrowableSummary;
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -11,7 +12,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 
 /**
  * Loads the classes of one {@link CompiledPackage}. Classes that are in its folder are loaded from that folder; the
@@ -25,13 +26,7 @@ final class LayerClassLoader extends URLClassLoader {
         registerAsParallelCapable();
     }
 
-    private static final List<String> HIDDEN_PACKAGES = List.of(
-            "io.multiraft.grader.",
-            SourceTree.REFERENCE_PACKAGES,
-            "io.multiraft.lab1.",
-            "io.multiraft.lab2.",
-            "io.multiraft.lab3.",
-            "io.multiraft.lab4.");
+    private static final Pattern HIDDEN_CLASSES = Pattern.compile("io\\.multiraft\\.(grader|solutions|lab\\d)\\..*");
 
     private final Path classes;
     private final String ownPackage;
@@ -66,8 +61,8 @@ final class LayerClassLoader extends URLClassLoader {
                 Class<?> loaded = findLoadedClass(name);
                 return loaded != null ? loaded : findClass(name);
             }
-            if (HIDDEN_PACKAGES.stream().anyMatch(name::startsWith)) {
-                throw new ClassNotFoundException(name + " is not available to this layer");
+            if (HIDDEN_CLASSES.matcher(name).matches()) {
+                throw new ClassNotFoundException(Text.format("load.class-not-available", name));
             }
             return super.loadClass(name, resolve);
         }
@@ -91,12 +86,14 @@ final class LayerClassLoader extends URLClassLoader {
         if (found.size() != 1) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
-                    "the package " + ownPackage.substring(0, ownPackage.length() - 1)
-                            + " must contain exactly one class that implements " + factory.getSimpleName()
-                            + ", but contains "
-                            + (found.isEmpty()
-                                    ? "none"
-                                    : found.stream().map(Class::getName).collect(Collectors.joining(", "))));
+                    Text.of(
+                            "load.not-one-factory",
+                            ownPackage.substring(0, ownPackage.length() - 1),
+                            factory.getSimpleName(),
+                            found.isEmpty()
+                                    ? Text.of("load.no-classes")
+                                    : Text.list(
+                                            found.stream().map(Class::getName).toList())));
         }
         Class<?> type = found.get(0);
         instantiate(factory, type); // reports an error before the first run
@@ -121,16 +118,17 @@ final class LayerClassLoader extends URLClassLoader {
             thrown = e;
         } catch (ReflectiveOperationException e) {
             throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
-                    type.getName() + " must be public and have a public constructor without parameters");
+                    ImplementationException.Kind.CODE, Text.of("load.factory-not-public", type.getName()));
         }
         if (thrown instanceof VirtualMachineError error && !(error instanceof StackOverflowError)) {
             throw error;
         }
         throw new ImplementationException(
                 ImplementationException.Kind.CODE,
-                "the constructor of " + type.getName() + " threw "
-                        + CodeUnderTest.describe(ThrowableSummary.of(thrown)));
+                Text.of(
+                        "load.constructor-threw",
+                        type.getName(),
+                        CodeUnderTest.description(ThrowableSummary.of(thrown))));
     }
 
     private List<String> classNames() {

@@ -8,12 +8,9 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
-import io.multiraft.config.Config;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
-import io.multiraft.kv.KvServer;
-import io.multiraft.node.Node;
-import io.multiraft.shard.ShardServer;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,8 +118,7 @@ public final class LayerCompiler {
                     : SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer));
             if (!unfinished.isEmpty() && hasReference(layer)) {
                 completed = completed.with(layer, REFERENCE);
-                notices.add(layer.lab() + ": running the reference, because your code is not finished (steps "
-                        + String.join(", ", unfinished) + "); --impl mine runs your code anyway");
+                notices.add(Text.format("load.running-reference", layer.lab(), Text.list(unfinished)));
             }
         }
         notices.forEach(onNotice);
@@ -164,7 +160,7 @@ public final class LayerCompiler {
                 compilation.compile(tree, classPath, folder);
                 rejectClassesOutsidePackage(tree, folder);
                 if (!tree.hash().equals(hash)) {
-                    throw new ConcurrentModificationException("a source file has changed");
+                    throw new ConcurrentModificationException();
                 }
             });
         } catch (ConcurrentModificationException e) {
@@ -244,28 +240,21 @@ public final class LayerCompiler {
                 String name = target.relativize(outsider.get()).toString();
                 throw new ImplementationException(
                         ImplementationException.Kind.CODE,
-                        "the class "
-                                + name.substring(0, name.length() - ".class".length())
-                                        .replace(File.separatorChar, '.')
-                                + " is outside the package " + tree.packageName() + "; all classes in "
-                                + tree.repository().relativize(tree.folder())
-                                + " must be in this package or a subpackage of it");
+                        Text.of(
+                                "load.class-outside-package",
+                                name.substring(0, name.length() - ".class".length())
+                                        .replace(File.separatorChar, '.'),
+                                tree.packageName(),
+                                tree.repository().relativize(tree.folder())));
             }
         }
     }
 
     /** The jars or folders that implementations are compiled against. */
     public static List<Path> frameworkClassPath() {
-        return Stream.of(
-                        Node.class,
-                        KvServer.class,
-                        Config.class,
-                        ShardServer.class,
-                        JsonProperty.class,
-                        MethodDescriptor.class,
-                        AbstractStub.class,
-                        ProtoUtils.class,
-                        MessageLite.class)
+        Stream<Class<?>> libraries = Stream.of(
+                JsonProperty.class, MethodDescriptor.class, AbstractStub.class, ProtoUtils.class, MessageLite.class);
+        return Stream.concat(Stream.of(Layer.values()).flatMap(layer -> layer.factories().stream()), libraries)
                 .map(LayerCompiler::locationOf)
                 .distinct()
                 .toList();

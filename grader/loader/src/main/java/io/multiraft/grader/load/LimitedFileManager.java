@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.SizeLimit;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +47,7 @@ final class LimitedFileManager extends ForwardingJavaFileManager<JavaFileManager
             Location location, String className, JavaFileObject.Kind kind, FileObject sibling) throws IOException {
         if (className.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
             // the compiler reports this as an error in the source file
-            throw new IOException("the name of the class is too long; at most " + MAX_NAME_BYTES
-                    + " bytes are allowed, including the package");
+            throw new IOException(Text.format("load.class-name-too-long", MAX_NAME_BYTES));
         }
         return new ForwardingJavaFileObject<>(super.getJavaFileForOutput(location, className, kind, sibling)) {
             @Override

@@ -3,6 +3,7 @@ package io.multiraft.grader.load;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -81,8 +82,7 @@ public record ReferenceJar(Path file, String packageName) {
         }
         if (classes == 0) {
             throw new ImplementationException(
-                    ImplementationException.Kind.NOT_FOUND,
-                    file + " does not contain the package " + packageName + ": get the file again");
+                    ImplementationException.Kind.NOT_FOUND, Text.of("load.empty-reference", file, packageName));
         }
     }
 }

@@ -34,9 +34,9 @@ public final class SourceMethods {
     private static final Set<String> KEYWORDS = Set.of("if", "for", "while", "switch", "catch", "synchronized", "try");
 
     private static final Pattern TODO_EXCEPTION = Pattern.compile(
-            "new\\s+TodoException\\(\\s*\"([1-4][A-D])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
+            "new\\s+TodoException\\(\\s*\"(\\d[A-Z])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
     private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
-    private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO ([1-4][A-D])\\b");
+    private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO (\\d[A-Z])\\b");
 
     /** These limits are far above what honest code needs. They bound the time and memory for any file. */
     private static final int MAX_MARKERS = 100;

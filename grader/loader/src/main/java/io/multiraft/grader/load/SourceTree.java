@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -51,12 +52,12 @@ public record SourceTree(String name, Path root, String packageName) {
             throw new ImplementationException(
                     ImplementationException.Kind.NOT_FOUND,
                     implementation.equals("reference")
-                            ? "this repository does not contain the reference of " + layer.lab()
-                                    + "; when your instructor has published " + ReferenceJar.fileName(layer.lab())
-                                    + ", put it into the folder " + ReferenceJar.FOLDER
-                            : "there are no sources of the " + layer.label() + " layer in " + tree.folder()
-                                    + ": an implementation must be \"mine\", \"reference\" or the folder of a"
-                                    + " repository with the same structure as this one");
+                            ? Text.of(
+                                    "load.no-reference",
+                                    layer.lab(),
+                                    ReferenceJar.fileName(layer.lab()),
+                                    ReferenceJar.FOLDER)
+                            : Text.of("load.no-sources", layer.label(), tree.folder()));
         }
         return tree;
     }
@@ -136,8 +137,7 @@ public record SourceTree(String name, Path root, String packageName) {
             TextFile content = TextFile.decode(FileAccess.readBytes(file));
             if (content.isBinary()) {
                 throw new ImplementationException(
-                        ImplementationException.Kind.CODE,
-                        printable(file) + " is not a text file; save it as plain text in UTF-8, or delete it");
+                        ImplementationException.Kind.CODE, Text.of("load.not-text", printable(file)));
             }
             texts.put(file, content.text());
         }
@@ -152,8 +152,7 @@ public record SourceTree(String name, Path root, String packageName) {
         if (bytes > MAX_BYTES) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
-                    "the source files in " + repository().relativize(folder()) + " have " + (bytes >> 20)
-                            + " MB; at most " + (MAX_BYTES >> 20) + " MB are allowed");
+                    Text.of("load.sources-too-large", repository().relativize(folder()), bytes >> 20, MAX_BYTES >> 20));
         }
     }
 
@@ -161,8 +160,7 @@ public record SourceTree(String name, Path root, String packageName) {
     private void requirePrintableName(Path file) {
         if (CONTROL_CHARACTER.matcher(folder().relativize(file).toString()).find()) {
             throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
-                    "the path " + printable(file) + " contains a control character; rename the file or its folder");
+                    ImplementationException.Kind.CODE, Text.of("load.control-character", printable(file)));
         }
     }
 
@@ -175,8 +173,7 @@ public record SourceTree(String name, Path root, String packageName) {
     private void requireNoLink(Path path) {
         if (Files.isSymbolicLink(path)) {
             throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
-                    printable(path) + " is a symbolic link; replace it by the file or folder itself");
+                    ImplementationException.Kind.CODE, Text.of("load.symbolic-link", printable(path)));
         }
     }
 

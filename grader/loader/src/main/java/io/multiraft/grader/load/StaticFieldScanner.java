@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.text.Text;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -54,13 +55,13 @@ final class StaticFieldScanner {
 
     private final TypeHierarchy types;
     private final List<ClassNode> classes;
-    private final Consumer<String> findings;
+    private final Consumer<Text> findings;
 
     /**
      * Maps the key of each field that holds a container to the name of the static field through which it can be
      * reached. These containers must not change.
      */
-    private final Map<String, String> containers = new LinkedHashMap<>();
+    private final Map<String, Text> containers = new LinkedHashMap<>();
 
     /** Classes with fields that hold functions. A function can refer to other objects. */
     private final Set<ClassNode> ownersOfFunctions = new LinkedHashSet<>();
@@ -68,18 +69,22 @@ final class StaticFieldScanner {
     /** Whether the objects of a class never change, by the name of the class. */
     private final Map<String, Boolean> constantTypes = new HashMap<>();
 
-    private StaticFieldScanner(TypeHierarchy types, List<ClassNode> classes, Consumer<String> findings) {
+    private StaticFieldScanner(TypeHierarchy types, List<ClassNode> classes, Consumer<Text> findings) {
         this.findings = findings;
         this.types = types;
         this.classes = classes;
     }
 
     /** Passes a line for each finding to {@code findings}, without an explanation. */
-    static void scan(TypeHierarchy types, List<ClassNode> classes, Consumer<String> findings) {
+    static void scan(TypeHierarchy types, List<ClassNode> classes, Consumer<Text> findings) {
         StaticFieldScanner scanner = new StaticFieldScanner(types, classes, findings);
         classes.forEach(scanner::scanFields);
         scanner.scanAllFunctions();
         scanner.scanContainers(); // last, because functions can lead to more containers
+    }
+
+    private static Text staticField(String name) {
+        return Text.of("load.static-field", name);
     }
 
     private void scanFields(ClassNode type) {
@@ -91,11 +96,13 @@ final class StaticFieldScanner {
             Optional<FieldInsnNode> assignment = assignment(type, field);
             boolean isConstant = assignment
                     .flatMap(each -> isConstantObject(type, each))
-                    .orElseGet(() -> isConstant(GenericType.of(field), type, field, field.name));
+                    .orElseGet(() -> isConstant(GenericType.of(field), type, field, staticField(field.name)));
             if (!isConstant) {
-                findings.accept(type.sourceFile
-                        + assignment.map(each -> ":" + line(each)).orElse("")
-                        + " assigns a mutable object to the static field " + field.name);
+                findings.accept(Text.of(
+                        "load.mutable-static-field",
+                        type.sourceFile
+                                + assignment.map(each -> ":" + line(each)).orElse(""),
+                        field.name));
             }
         }
     }
@@ -116,7 +123,7 @@ final class StaticFieldScanner {
                     ? Optional.of(true)
                     : types.declaration(call.owner)
                             .filter(type -> types.isOwn(type.name))
-                            .map(type -> hasConstantFields(type, assignment.name));
+                            .map(type -> hasConstantFields(type, staticField(assignment.name)));
         }
         return Optional.empty();
     }
@@ -127,7 +134,7 @@ final class StaticFieldScanner {
      * @param owner class with the field that holds the value
      * @param staticField name of the static field through which it can be reached
      */
-    private boolean isConstant(GenericType type, ClassNode owner, FieldNode field, String staticField) {
+    private boolean isConstant(GenericType type, ClassNode owner, FieldNode field, Text staticField) {
         String name = type.name();
         if (CONTAINERS.matcher(name).matches()) {
             containers.putIfAbsent(FieldUses.key(owner.name, field.name), staticField);
@@ -140,7 +147,7 @@ final class StaticFieldScanner {
         return type.isPrimitive() || IMMUTABLE_TYPES.matcher(name).matches() || isConstant(name, owner, staticField);
     }
 
-    private boolean isConstant(String name, ClassNode owner, String staticField) {
+    private boolean isConstant(String name, ClassNode owner, Text staticField) {
         Optional<ClassNode> declaration = types.declaration(name);
         if (declaration.isEmpty()) {
             return false;
@@ -157,7 +164,7 @@ final class StaticFieldScanner {
                         && instanceFields(declaration.get()).allMatch(StaticFieldScanner::isFinal));
     }
 
-    private boolean hasConstantFields(ClassNode type, String staticField) {
+    private boolean hasConstantFields(ClassNode type, Text staticField) {
         Boolean known = constantTypes.putIfAbsent(type.name, true); // a type can refer to itself
         if (known != null) {
             return known;
@@ -190,7 +197,7 @@ final class StaticFieldScanner {
     private void scanContainers() {
         FieldUses uses = new FieldUses(containers.keySet(), classes);
         containers.forEach((container, field) -> uses.placeOfChange(container)
-                .ifPresent(place -> findings.accept(place + " can change the content of the static field " + field)));
+                .ifPresent(place -> findings.accept(Text.of("load.content-can-change", place, field))));
     }
 
     /**
@@ -203,8 +210,7 @@ final class StaticFieldScanner {
         for (MethodNode method : calledMethods) {
             for (AbstractInsnNode instruction : method.instructions) {
                 if (createsMutableFunction(instruction)) {
-                    findings.accept(owner.sourceFile + ":" + line(instruction)
-                            + " creates a function with mutable content for a static field");
+                    findings.accept(Text.of("load.mutable-function", owner.sourceFile + ":" + line(instruction)));
                 }
             }
         }
@@ -218,7 +224,7 @@ final class StaticFieldScanner {
         return instruction.getOpcode() == Opcodes.NEW
                 && types.declaration(((TypeInsnNode) instruction).desc).stream()
                         .filter(type -> types.isOwn(type.name) && !type.interfaces.isEmpty())
-                        .anyMatch(type -> !hasConstantFields(type, "of " + type.name));
+                        .anyMatch(type -> !hasConstantFields(type, Text.of("load.static-field-of", type.name)));
     }
 
     private boolean isMutable(Type captured) {
@@ -228,7 +234,7 @@ final class StaticFieldScanner {
                 || !(GenericType.of(name).isPrimitive()
                         || IMMUTABLE_TYPES.matcher(name).matches()
                         || FUNCTIONS.matcher(name).matches()
-                        || isConstant(name, classes.get(0), "whose function has captured this object"));
+                        || isConstant(name, classes.get(0), Text.of("load.capturing-static-field")));
     }
 
     /**

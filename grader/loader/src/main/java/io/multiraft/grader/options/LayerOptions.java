@@ -7,6 +7,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.text.Names;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -59,9 +60,8 @@ public abstract class LayerOptions {
         if (KEYWORDS.contains(implementation) || Files.isDirectory(Path.of(implementation))) {
             return implementation;
         }
-        throw new IllegalArgumentException(
-                "there is no implementation " + implementation + Names.suggestion(implementation, KEYWORDS.stream())
-                        + "; use mine, reference, or the folder of another repository");
+        throw new IllegalArgumentException(Text.format(
+                "load.no-such-implementation", implementation, Names.didYouMean(implementation, KEYWORDS.stream())));
     }
 
     /**

@@ -39,7 +39,7 @@ class BytecodeScannerTest {
                 static final Row EMPTY = new Row();
                 Row newRow() { return new Row(); }
                 """);
-        assertThat(findings.nondeterministic()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isEmpty();
     }
 
     @Test
@@ -47,7 +47,9 @@ class BytecodeScannerTest {
         String name = "x".repeat(1_000);
         BytecodeScanner.Findings findings =
                 scan("static int " + name + "; void a() {" + (name + " = 1;\n").repeat(200) + "}");
-        assertThat(findings.nondeterministic()).hasSize(100).noneMatch(finding -> finding.contains(name));
+        assertThat(findings.nondeterministicUses())
+                .hasSize(100)
+                .noneMatch(finding -> finding.toString().contains(name));
     }
 
     @ParameterizedTest
@@ -87,9 +89,9 @@ class BytecodeScannerTest {
                     """)
     void nondeterministicCodeIsReportedWithItsLine(String member, String finding) throws IOException {
         BytecodeScanner.Findings findings = scan(member);
-        assertThat(findings.nondeterministic()).isNotEmpty();
-        assertThat(findings.nondeterministic().get(0)).startsWith(finding);
-        assertThat(findings.forbidden()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isNotEmpty();
+        assertThat(findings.nondeterministicUses().get(0).toString()).startsWith(finding);
+        assertThat(findings.forbiddenUses()).isEmpty();
     }
 
     @ParameterizedTest
@@ -134,16 +136,18 @@ class BytecodeScannerTest {
                     """)
     void forbiddenCodeIsReported(String member, String finding) throws IOException {
         BytecodeScanner.Findings findings = scan(member);
-        assertThat(findings.forbidden()).isNotEmpty();
-        assertThat(findings.forbidden().get(0)).startsWith(finding);
+        assertThat(findings.forbiddenUses()).isNotEmpty();
+        assertThat(findings.forbiddenUses().get(0).toString()).startsWith(finding);
     }
 
     @Test
     void callsThatExitTheProcessAreListedButAllowed() throws IOException {
         BytecodeScanner.Findings findings = scan("void a() { System.exit(1); Runtime.getRuntime().halt(1); }");
-        assertThat(findings.exits()).containsExactly("A.java:3 uses System.exit", "A.java:3 uses Runtime.halt");
-        assertThat(findings.forbidden()).isEmpty();
-        assertThat(findings.nondeterministic()).isEmpty();
+        assertThat(findings.exitCalls())
+                .map(Object::toString)
+                .containsExactly("A.java:3 uses System.exit", "A.java:3 uses Runtime.halt");
+        assertThat(findings.forbiddenUses()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isEmpty();
     }
 
     @ParameterizedTest
@@ -157,7 +161,7 @@ class BytecodeScannerTest {
                     Object a() { return io.multiraft.host.HostLimits.DEFAULT; } | A.java:3 uses HostLimits.DEFAULT: a node must not use this
                     """)
     void onlyListedMembersOfLibrariesAndOfTheFrameworkAreAllowed(String member, String finding) throws IOException {
-        assertThat(scan(member).forbidden().get(0)).startsWith(finding);
+        assertThat(scan(member).forbiddenUses().get(0).toString()).startsWith(finding);
     }
 
     @Test
@@ -165,7 +169,7 @@ class BytecodeScannerTest {
         String calls = IntStream.range(0, 10_000)
                 .mapToObj(i -> "static Runnable m" + i + "() { return m" + (i + 1) % 10_000 + "(); }")
                 .collect(Collectors.joining());
-        assertThat(scan("static final Runnable R = m0();" + calls).forbidden())
+        assertThat(scan("static final Runnable R = m0();" + calls).forbiddenUses())
                 .singleElement()
                 .asString()
                 .contains("nested too deeply");
@@ -264,7 +268,7 @@ class BytecodeScannerTest {
                             }
                         }
                         """);
-        assertThat(findings.forbidden()).isEmpty();
-        assertThat(findings.nondeterministic()).isEmpty();
+        assertThat(findings.forbiddenUses()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isEmpty();
     }
 }

@@ -28,8 +28,8 @@ class CodeUnderTestTest {
                 handler);
         Exception thrown = thrownAt(
                 new IllegalStateException("cannot append", cause), handler, frame("io.multiraft.grader.sim.X", "y", 1));
-        assertThat(CodeUnderTest.describe(ThrowableSummary.of(thrown)))
-                .isEqualTo("java.lang.IllegalStateException: cannot append at"
+        assertThat(CodeUnderTest.description(ThrowableSummary.of(thrown)))
+                .hasToString("java.lang.IllegalStateException: cannot append at"
                         + " io.multiraft.lab1.RaftNode.appendEntries(RaftNode.java:120); caused by"
                         + " java.lang.IllegalArgumentException: negative index at"
                         + " io.multiraft.lab1.RaftLog.term(RaftLog.java:41), called from RaftNode.java:120");
@@ -55,7 +55,7 @@ class CodeUnderTestTest {
                 recursive,
                 new StackTraceElement("io.multiraft.lab1.RaftNode$Entry", "equals", null, -1),
                 frame("io.multiraft.lab1.RaftNode", "start", 3));
-        assertThat(CodeUnderTest.location(frames))
-                .isEqualTo(" at io.multiraft.lab1.RaftNode.retry(RaftNode.java:7), called from RaftNode.java:3");
+        assertThat(CodeUnderTest.place(frames))
+                .hasToString(" at io.multiraft.lab1.RaftNode.retry(RaftNode.java:7), called from RaftNode.java:3");
     }
 }

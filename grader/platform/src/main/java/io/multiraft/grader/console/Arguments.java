@@ -3,6 +3,7 @@ package io.multiraft.grader.console;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Utf8;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,9 +45,7 @@ public final class Arguments {
             if (argument.indexOf('\uFFFD') >= 0) {
                 return inUtf8(given.length)
                         .orElseThrow(
-                                () -> new IllegalArgumentException(
-                                        "the argument " + argument
-                                                + " is not valid text: set your terminal to UTF-8, or install the locale that it uses"));
+                                () -> new IllegalArgumentException(Text.format("files.invalid-argument", argument)));
             }
         }
         return given;

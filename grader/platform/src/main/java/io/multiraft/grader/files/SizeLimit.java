@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
+import io.multiraft.grader.text.Text;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +14,7 @@ public final class SizeLimit {
         private static final long serialVersionUID = 1L;
 
         private ExceededException(long maxBytes) {
-            super("the output exceeds the limit of " + (maxBytes >> 20) + " MB");
+            super(Text.format("files.output-too-large", maxBytes >> 20));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -37,17 +38,16 @@ public record TextFile(String text, Optional<Charset> encoding) {
      */
     public static String read(Path file) {
         if (Files.isDirectory(file)) {
-            throw new UnreadableException(file + " is a folder; name a text file instead");
+            throw new UnreadableException(Text.format("files.is-folder", file));
         }
         try (InputStream in = Files.newInputStream(file)) {
             return read(file.toString(), in.readNBytes(MAX_BYTES + 1));
         } catch (NoSuchFileException e) {
-            throw new UnreadableException("there is no file " + file);
+            throw new UnreadableException(Text.format("files.missing", file));
         } catch (AccessDeniedException e) {
-            throw new UnreadableException(file + " cannot be read; check its permissions");
+            throw new UnreadableException(Text.format("files.no-permission", file));
         } catch (IOException e) {
-            throw new UnreadableException(
-                    file + " cannot be read (" + e.getMessage() + "); if another program has it open, close it there");
+            throw new UnreadableException(Text.format("files.unreadable", file, e.getMessage()));
         }
     }
 
@@ -59,13 +59,13 @@ public record TextFile(String text, Optional<Charset> encoding) {
      */
     public static String read(String name, byte[] content) {
         if (content.length > MAX_BYTES) {
-            throw new UnreadableException(name + " is too large; at most " + (MAX_BYTES >> 20) + " MB are allowed");
+            throw new UnreadableException(Text.format("files.too-large", name, MAX_BYTES >> 20));
         }
         TextFile file = decode(content);
         if (file.isBinary()) {
-            throw new UnreadableException(name + " is not a text file; save it as plain text in UTF-8");
+            throw new UnreadableException(Text.format("files.not-text", name));
         } else if (file.encoding.isEmpty()) {
-            throw new UnreadableException(file.remark(name).orElseThrow());
+            throw new UnreadableException(file.remark(name).orElseThrow().toString());
         }
         return file.text;
     }
@@ -93,13 +93,14 @@ public record TextFile(String text, Optional<Charset> encoding) {
     }
 
     /** One line about the encoding of the file {@code name} if it was guessed or is unknown; empty for Unicode. */
-    public Optional<String> remark(String name) {
+    public Optional<Text> remark(String name) {
         if (encoding.isEmpty()) {
-            return Optional.of("the encoding of " + name + " cannot be recognised; save the file as UTF-8");
+            return Optional.of(Text.of("files.unknown-encoding", name));
         }
         return encoding.filter(charset -> !charset.name().startsWith("UTF-"))
-                .map(charset -> name + " was read in the encoding "
-                        + (charset.name().equals(Encodings.CHINESE) ? "GBK" : charset.name())
-                        + "; if its characters look wrong, save the file as UTF-8");
+                .map(charset -> Text.of(
+                        "files.other-encoding",
+                        name,
+                        charset.name().equals(Encodings.CHINESE) ? "GBK" : charset.name()));
     }
 }

@@ -35,7 +35,7 @@ public final class GraderBuild {
 
     /** The students' packages are not part of the grader: editing them never starts a build. */
     private static final Pattern NOT_SOURCES =
-            Pattern.compile(".*/(target|src/test|src/bench|src/main/java/io/multiraft/lab[1-4]|[.#][^/]*|[^/]*~)");
+            Pattern.compile(".*/(target|src/test|src/bench|src/main/java/io/multiraft/lab[0-9]|[.#][^/]*|[^/]*~)");
 
     /** Students get the list of classes, too, so it must not name hidden tests. */
     private static final Pattern NOT_ARCHIVED = Pattern.compile("^#|^@cp| source: |/tests/hidden/|/solutions/");
@@ -84,7 +84,7 @@ public final class GraderBuild {
         return Files.exists(home.resolve(JAR))
                 && built > 0
                 && entries(root)
-                        .filter(entry -> entry.getName().matches("pom\\.xml|grader|lab[1-4]-.*"))
+                        .filter(entry -> entry.getName().matches("pom\\.xml|grader|lab[0-9]-.*"))
                         .noneMatch(entry -> hasNewerSource(entry, "/" + entry.getName(), built));
     }
 

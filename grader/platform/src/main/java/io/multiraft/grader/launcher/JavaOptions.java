@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.launcher;
 
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -121,9 +122,11 @@ public final class JavaOptions {
         java.getOutputStream().close();
         String output = new String(java.getInputStream().readAllBytes(), Charset.defaultCharset());
         if (java.onExit().join().exitValue() != 0) {
-            throw new IOException("Java cannot start ("
-                    + String.join(": ", output.strip().lines().limit(2).toList()) + ")"
-                    + (chosen().isEmpty() ? "" : "; check the variable LAB_JAVA_OPTS"));
+            String reason = String.join(": ", output.strip().lines().limit(2).toList());
+            throw new IOException(
+                    chosen().isEmpty()
+                            ? Text.format("files.java-cannot-start", reason)
+                            : Text.format("files.bad-java-options", reason));
         }
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.launcher;
 import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.WindowsCommandLine;
 import io.multiraft.grader.launcher.JavaOptions.Workload;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,8 +99,7 @@ public final class WindowsLauncher {
                 .map(Path::of)
                 .filter(WindowsLauncher::isUsable)
                 .findFirst()
-                .orElseThrow(() -> new IOException("Java cannot start in this folder: move the repository to a folder"
-                        + " whose path has only English letters, such as C:\\labs"));
+                .orElseThrow(() -> new IOException(Text.format("files.unusable-folder")));
         Path reference = Files.createTempFile(folder, "lab-", ".jar");
         reference.toFile().deleteOnExit();
         try (JarFile original = new JarFile(jar.toFile())) {

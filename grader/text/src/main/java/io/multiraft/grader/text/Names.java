@@ -12,14 +12,19 @@ public final class Names {
 
     /**
      * Suggests the element of {@code names} that is most similar to {@code given}, in the form
-     * {@code " (did you mean NAME?)"}. Returns an empty string if more than half of the letters differ.
+     * {@code " (did you mean NAME?)"}. Returns an empty text if more than half of the letters differ.
      */
-    public static String suggestion(String given, Stream<String> names) {
+    public static Text didYouMean(String given, Stream<String> names) {
         return names.distinct()
                 .min(Comparator.comparing(name -> editDistance(given, name)))
                 .filter(name -> editDistance(given, name) <= Math.max(given.length(), name.length()) / 2)
-                .map(name -> " (did you mean " + name + "?)")
-                .orElse("");
+                .map(name -> Text.of("names.suggestion", name))
+                .orElse(Text.EMPTY);
+    }
+
+    /** The words of {@link #didYouMean}. */
+    public static String suggestion(String given, Stream<String> names) {
+        return didYouMean(given, names).toString();
     }
 
     /** Levenshtein distance, ignoring case. */
