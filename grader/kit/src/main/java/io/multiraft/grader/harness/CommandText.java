@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.service.record.LoggedCommand;
@@ -46,11 +47,16 @@ public final class CommandText {
     }
 
     private static String describe(LoggedCommand logged, Parser<? extends Message> format) {
-        String session = logged.getSequence() == 0
-                ? ""
-                : " (client " + Long.toHexString(logged.getClientId()) + ", sequence " + logged.getSequence() + ")";
-        return parse(format, logged.getCommand()).map(FieldText::of).orElseGet(() -> FieldText.of(logged.getCommand()))
-                + session;
+        String command = parse(format, logged.getCommand())
+                .map(FieldText::of)
+                .orElseGet(() -> FieldText.of(logged.getCommand()));
+        return logged.getSequence() == 0
+                ? command
+                : Text.format(
+                        "result.command-of-session",
+                        command,
+                        Long.toHexString(logged.getClientId()),
+                        logged.getSequence());
     }
 
     private static Optional<Message> parse(Parser<? extends Message> parser, ByteString bytes) {

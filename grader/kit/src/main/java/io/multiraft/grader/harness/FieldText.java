@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.multiraft.config.rpc.Query;
+import io.multiraft.grader.text.Text;
 import io.multiraft.storage.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ public final class FieldText {
             if (field.isRepeated()
                     ? message.getRepeatedFieldCount(field) > 0
                     : message.hasField(field) || isZeroMeaningful(field)) {
-                text.add(field.getName() + "=" + describe(message.getField(field)));
+                text.add(field.getName() + "=" + describeValue(message.getField(field)));
             }
         }
         return text.toString();
@@ -61,25 +62,32 @@ public final class FieldText {
      * Describes bytes: as quoted text if the first {@link #MAX_SHOWN} are printable ASCII, otherwise by their length
      * and the printable strings that they contain.
      */
-    public static String of(ByteString bytes) {
+    public static Text describe(ByteString bytes) {
         ByteString shown = bytes.size() > MAX_SHOWN ? bytes.substring(0, MAX_SHOWN) : bytes;
         if (!isPrintable(shown)) {
-            return bytes.size() + " bytes" + textsIn(bytes);
+            List<String> texts = textsIn(bytes);
+            return texts.isEmpty()
+                    ? Text.of("sim.bytes", bytes.size())
+                    : Text.of("result.bytes-with", bytes.size(), Text.list(texts));
         }
         String quoted = "\"" + shown.toStringUtf8() + "\"";
-        return shown.size() < bytes.size() ? quoted + "… (" + bytes.size() + " bytes)" : quoted;
+        return shown.size() < bytes.size() ? Text.of("result.long-bytes", quoted, bytes.size()) : Text.verbatim(quoted);
+    }
+
+    /** The words of {@link #describe(ByteString)}. */
+    public static String of(ByteString bytes) {
+        return describe(bytes).toString();
     }
 
     /** The first printable texts in bytes of an unknown format: names, keys and addresses usually explain enough. */
-    private static String textsIn(ByteString bytes) {
-        List<String> texts = PRINTABLE_TEXT
+    private static List<String> textsIn(ByteString bytes) {
+        return PRINTABLE_TEXT
                 .matcher(bytes.substring(0, Math.min(bytes.size(), MAX_CHARACTERS))
                         .toString(StandardCharsets.ISO_8859_1))
                 .results()
                 .limit(MAX_TEXTS)
                 .map(text -> '"' + text.group() + '"')
                 .toList();
-        return texts.isEmpty() ? "" : " with " + String.join(", ", texts);
     }
 
     /**
@@ -134,7 +142,7 @@ public final class FieldText {
                             || value.equals("")
                             || value.equals(ByteString.EMPTY);
             if (!isEmpty) {
-                fields.put(field.getName(), abbreviate(value instanceof String text ? text : describe(value)));
+                fields.put(field.getName(), abbreviate(value instanceof String text ? text : describeValue(value)));
             }
         }
         return fields;
@@ -144,7 +152,7 @@ public final class FieldText {
         return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "…";
     }
 
-    private static String describe(Object value) {
+    private static String describeValue(Object value) {
         if (value instanceof Message message) {
             return "{" + of(message) + "}";
         } else if (value instanceof ByteString bytes) {
@@ -153,8 +161,8 @@ public final class FieldText {
             return of(ByteString.copyFromUtf8(text));
         } else if (value instanceof List<?> list) {
             return list.size() > MAX_SHOWN
-                    ? list.size() + " values"
-                    : list.stream().map(FieldText::describe).toList().toString();
+                    ? Text.format("result.values", list.size())
+                    : list.stream().map(FieldText::describeValue).toList().toString();
         }
         return String.valueOf(value);
     }

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.sim.Describer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -51,12 +52,14 @@ public final class ProtocolText implements Describer {
         learnService(envelope);
         Optional<Message> prototype = prototype(envelope.method(), envelope.isReply());
         if (prototype.isEmpty()) {
-            return envelope.payload().size() + " bytes";
+            return Text.format("sim.bytes", envelope.payload().size());
         }
         return parse(envelope.method(), envelope.isReply(), envelope.payload())
                 .map(message -> text(envelope.from().text(), message) + confirmedIndex(envelope, message))
-                .orElseGet(() -> envelope.payload().size() + " bytes, not a valid "
-                        + prototype.get().getDescriptorForType().getName());
+                .orElseGet(() -> Text.format(
+                        "result.invalid-bytes",
+                        envelope.payload().size(),
+                        prototype.get().getDescriptorForType().getName()));
     }
 
     /** For a successful AppendEntries reply, shows the match index, which is computed from the request. */

@@ -13,7 +13,7 @@ public final class ResultText {
     /** Describes {@code result} in a few words. */
     public static Text of(Object result) {
         if (result instanceof KvResult.Found found) {
-            return Text.of("result.value", FieldText.of(found.value()));
+            return Text.of("result.value", FieldText.describe(found.value()));
         } else if (result instanceof KvResult.Done) {
             return Text.of("result.done");
         } else if (result instanceof KvResult.NoSuchKey) {

@@ -1,20 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import io.multiraft.grader.text.Text;
+import java.util.Optional;
+
 /**
  * Lets a callback of a test fail the current event. An exception alone is not enough, because the code under test has
  * called the callback, and could catch the exception.
  */
 public final class CallbackFailure {
-    private static final ThreadLocal<RuntimeException> PENDING = new ThreadLocal<>();
+    private record Pending(RuntimeException failure, Text facts) {}
+
+    private static final ThreadLocal<Pending> PENDING = new ThreadLocal<>();
 
     private CallbackFailure() {}
 
     /** Returns an exception for the callback to throw. The event fails with it even if the node's code catches it. */
+    public static RuntimeException of(Text facts) {
+        PENDING.set(new Pending(new IllegalStateException(facts.toString()), facts));
+        return PENDING.get().failure();
+    }
+
+    /** Like {@link #of(Text)}, with words that are not in the catalogue. */
     public static RuntimeException of(String message) {
-        RuntimeException failure = new IllegalStateException(message);
-        PENDING.set(failure);
-        return failure;
+        return of(Text.verbatim(message));
+    }
+
+    /** The facts of {@code thrown}, if it is the exception of a callback that has failed in the current event. */
+    static Optional<Text> factsOf(Throwable thrown) {
+        return Optional.ofNullable(PENDING.get())
+                .filter(pending -> pending.failure().equals(thrown))
+                .map(Pending::facts);
     }
 
     /** Must be called before each event. */
@@ -24,9 +40,8 @@ public final class CallbackFailure {
 
     /** Throws the exception of a callback that has failed since {@link #reset}, if there is one. */
     static void rethrow() {
-        RuntimeException failure = PENDING.get();
-        if (failure != null) {
-            throw failure;
+        if (PENDING.get() != null) {
+            throw PENDING.get().failure();
         }
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 
 /**
@@ -14,17 +15,17 @@ public interface Describer {
     Describer SIZES_ONLY = new Describer() {
         @Override
         public String message(Message message) {
-            return message.payload().size() + " bytes";
+            return Text.format("sim.bytes", message.payload().size());
         }
 
         @Override
         public String command(Address node, ByteString command) {
-            return command.size() + " bytes";
+            return Text.format("sim.bytes", command.size());
         }
 
         @Override
         public String key(ByteString key) {
-            return key.size() + " bytes";
+            return Text.format("sim.bytes", key.size());
         }
     };
 

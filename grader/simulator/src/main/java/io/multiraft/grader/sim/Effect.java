@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
-import static io.multiraft.grader.sim.ScheduleText.formatTime;
-import static io.multiraft.grader.sim.ScheduleText.names;
-import static io.multiraft.grader.sim.ScheduleText.percent;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -17,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What a {@link Fault} does while it lasts. The record of each kind of fault says how it begins and ends, how it is
- * described, and how it can be simplified.
+ * What a {@link Fault} does while it lasts. The record of each kind of fault says how it begins and ends, and how
+ * it can be simplified.
  *
  * <p>A list of selectors says which nodes are affected. A selector is one of these:
  *
@@ -119,8 +115,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return (bothWays ? "separate " + names(from) + " from " : "cut all links from " + names(from) + " to ")
-                    + names(to) + " for " + formatTime(forMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -144,7 +139,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return "crash " + names(nodes) + " and restart after " + formatTime(forMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
 
         @Override
@@ -168,7 +163,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return "pause " + names(nodes) + " for " + formatTime(forMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -185,8 +180,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return "run the clock of " + names(nodes) + " at " + percent(permille) + " of its normal speed for "
-                    + formatTime(forMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -203,8 +197,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return "slow down the disk of " + names(nodes) + " to " + formatTime(syncMicros) + " per sync for "
-                    + formatTime(forMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -253,12 +246,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            String messages = method
-                    + (replies ? (count == 1 ? " reply" : " replies") : " request")
-                    + (!replies && count > 1 ? "s" : "");
-            return (duplicates ? "duplicate" : "delay") + " the next " + (count == 1 ? "" : count + " ") + messages
-                    + " from " + names(from) + " to " + names(to) + (duplicates ? ", with a delay of " : " by ")
-                    + formatTime(delayMicros);
+            return ScheduleText.of(this, forMicros).toString();
         }
 
         @Override
@@ -282,9 +270,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            return "make the network unreliable for " + formatTime(forMicros) + " (" + percent(lossPermille)
-                    + " of messages lost, " + percent(duplicatePermille) + " duplicated, " + percent(slowPermille)
-                    + " delayed by up to " + formatTime(slowMaxMicros) + ")";
+            return ScheduleText.of(this, forMicros).toString();
         }
     }
 
@@ -305,10 +291,7 @@ public sealed interface Effect {
 
         @Override
         public String describe(long forMicros) {
-            String events = skip == 0 ? "the next " + event + " event" : (skip + 1) + " " + event + " events";
-            return "wait up to " + formatTime(forMicros) + " for " + events + "; "
-                    + (fault.atMicros() == 0 ? "then " : formatTime(fault.atMicros()) + " later, ")
-                    + fault.effect().describe(fault.forMicros());
+            return ScheduleText.of(this, forMicros).toString();
         }
 
         @Override

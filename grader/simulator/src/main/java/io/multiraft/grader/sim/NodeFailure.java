@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 
@@ -10,15 +11,15 @@ public final class NodeFailure extends RuntimeException {
 
     private final transient Address node;
     private final transient ThrowableSummary thrown;
-    private final String activity;
+    private final transient Text activity;
 
-    NodeFailure(Address node, String activity, Throwable thrown) {
+    NodeFailure(Address node, Text activity, Throwable thrown) {
         this(node, activity, thrown, ThrowableSummary.of(thrown));
     }
 
-    private NodeFailure(Address node, String activity, Throwable thrown, ThrowableSummary summary) {
+    private NodeFailure(Address node, Text activity, Throwable thrown, ThrowableSummary summary) {
         super(
-                node + " threw " + summary.text() + " while it " + activity,
+                Text.format("sim.node-threw", node, summary.description(), activity),
                 thrown instanceof TodoException ? thrown : null);
         setStackTrace(summary.frames().toArray(StackTraceElement[]::new));
         this.node = node;
@@ -37,7 +38,12 @@ public final class NodeFailure extends RuntimeException {
     }
 
     /** What the node was doing, in the past tense, for example {@code "handled timer election"}. */
-    public String activity() {
+    public Text activityText() {
         return activity;
+    }
+
+    /** The words of {@link #activityText}. */
+    public String activity() {
+        return activity.toString();
     }
 }

@@ -1,67 +1,115 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
-import java.util.ArrayList;
+import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes a schedule for people. */
 public final class ScheduleText {
     private ScheduleText() {}
 
     /** Returns a line for the servers and their network, then a line for each fault, ordered by start time. */
-    public static List<String> of(Schedule schedule) {
-        List<String> lines = new ArrayList<>();
-        lines.add(schedule.nodes()
-                + (schedule.nodes() == 1 ? " server; " : " servers; ")
-                + network(schedule.network())
-                + (schedule.faults().isEmpty() ? "; no faults" : ""));
-        schedule.faults().stream()
+    public static List<Text> lines(Schedule schedule) {
+        Text setup = Text.of("sim.setup", schedule.nodes(), network(schedule.network()));
+        Stream<Text> faults = schedule.faults().stream()
                 .sorted(Comparator.comparingLong(Fault::atMicros))
-                .forEach(fault -> lines.add("at " + formatTime(fault.atMicros()) + " "
-                        + fault.effect().describe(fault.forMicros())));
-        return lines;
+                .map(fault ->
+                        Text.of("sim.fault", formatTime(fault.atMicros()), of(fault.effect(), fault.forMicros())));
+        return Stream.concat(Stream.of(schedule.faults().isEmpty() ? Text.of("sim.no-faults", setup) : setup), faults)
+                .toList();
     }
 
-    private static String network(NetworkModel network) {
+    /** The words of {@link #lines}. */
+    public static List<String> of(Schedule schedule) {
+        return lines(schedule).stream().map(Text::toString).toList();
+    }
+
+    /** Describes an effect that lasts for {@code forMicros}, in the imperative. */
+    static Text of(Effect effect, long forMicros) {
+        Text time = formatTime(forMicros);
+        if (effect instanceof Effect.Cut cut) {
+            return Text.of(cut.bothWays() ? "sim.separate" : "sim.cut-links", names(cut.from()), names(cut.to()), time);
+        } else if (effect instanceof Effect.Crash crash) {
+            return Text.of("sim.crash", names(crash.nodes()), time);
+        } else if (effect instanceof Effect.Pause pause) {
+            return Text.of("sim.pause", names(pause.nodes()), time);
+        } else if (effect instanceof Effect.ClockRate clock) {
+            return Text.of("sim.clock-rate", names(clock.nodes()), percent(clock.permille()), time);
+        } else if (effect instanceof Effect.SlowDisk disk) {
+            return Text.of("sim.slow-disk", names(disk.nodes()), formatTime(disk.syncMicros()), time);
+        } else if (effect instanceof Effect.UnreliableNetwork noise) {
+            return Text.of(
+                    "sim.make-unreliable",
+                    time,
+                    percent(noise.lossPermille()),
+                    percent(noise.duplicatePermille()),
+                    percent(noise.slowPermille()),
+                    formatTime(noise.slowMaxMicros()));
+        }
+        return effect instanceof Effect.Delay delay ? of(delay) : of((Effect.When) effect, time);
+    }
+
+    private static Text of(Effect.Delay delay) {
+        Text messages = delay.count() == 1
+                ? Text.of(delay.replies() ? "sim.next-reply" : "sim.next-request", delay.method())
+                : Text.of(delay.replies() ? "sim.next-replies" : "sim.next-requests", delay.count(), delay.method());
+        String key = delay.duplicates() ? "sim.duplicate" : "sim.delay";
+        return Text.of(key, messages, names(delay.from()), names(delay.to()), formatTime(delay.delayMicros()));
+    }
+
+    private static Text of(Effect.When when, Text time) {
+        Text events = when.skip() == 0
+                ? Text.of("sim.next-event", when.event())
+                : Text.of("sim.next-events", when.skip() + 1, when.event());
+        Text effect = of(when.fault().effect(), when.fault().forMicros());
+        return when.fault().atMicros() == 0
+                ? Text.of("sim.wait-then", time, events, effect)
+                : Text.of(
+                        "sim.wait-later", time, events, formatTime(when.fault().atMicros()), effect);
+    }
+
+    private static Text network(NetworkModel network) {
         if (network.equals(NetworkModel.RELIABLE)) {
-            return "reliable network";
+            return Text.of("sim.reliable-network");
         }
-        List<String> properties = new ArrayList<>();
-        properties.add("delays up to " + formatTime(Math.max(network.delayMaxMicros(), network.slowMaxMicros())));
-        if (network.lossPermille() > 0) {
-            properties.add(percent(network.lossPermille()) + " of messages lost");
-        }
-        if (network.duplicatePermille() > 0) {
-            properties.add(percent(network.duplicatePermille()) + " duplicated");
-        }
-        return "unreliable network (" + String.join(", ", properties) + ")";
+        return Text.of(
+                "sim.unreliable-network",
+                Text.list(List.of(
+                        Text.of("sim.delays", formatTime(Math.max(network.delayMaxMicros(), network.slowMaxMicros()))),
+                        network.lossPermille() > 0
+                                ? Text.of("sim.share-lost", percent(network.lossPermille()))
+                                : Text.EMPTY,
+                        network.duplicatePermille() > 0
+                                ? Text.of("sim.share-duplicated", percent(network.duplicatePermille()))
+                                : Text.EMPTY)));
     }
 
     /** Describes selectors of nodes, see {@link Effect}. */
-    static String names(List<String> selectors) {
-        return selectors.stream().map(ScheduleText::name).collect(Collectors.joining(", "));
+    private static Text names(List<String> selectors) {
+        return Text.list(selectors.stream().map(ScheduleText::name).toList());
     }
 
-    private static String name(String selector) {
+    private static Text name(String selector) {
         return switch (selector) {
-            case "all" -> "all nodes";
-            case "leader" -> "the leader";
-            case "subject" -> "that node";
-            case "!leader", "!subject" -> "all other nodes";
-            default -> selector.startsWith("!") ? "all nodes except " + selector.substring(1) : selector;
+            case "all" -> Text.of("sim.all-nodes");
+            case "leader" -> Text.of("sim.the-leader");
+            case "subject" -> Text.of("sim.that-node");
+            case "!leader", "!subject" -> Text.of("sim.other-nodes");
+            default ->
+                selector.startsWith("!") ? Text.of("sim.all-except", selector.substring(1)) : Text.verbatim(selector);
         };
     }
 
-    static String formatTime(long micros) {
+    private static Text formatTime(long micros) {
         return micros < 10_000
-                ? String.format(Locale.ROOT, "%.1f ms", micros / 1e3)
-                : String.format(Locale.ROOT, "%.2f s", micros / 1e6);
+                ? Text.of("sim.millis", String.format(Locale.ROOT, "%.1f", micros / 1e3))
+                : Text.of("sim.seconds", String.format(Locale.ROOT, "%.2f", micros / 1e6));
     }
 
-    static String percent(int permille) {
+    private static String percent(int permille) {
         return permille % 10 == 0 ? permille / 10 + " %" : String.format(Locale.ROOT, "%.1f %%", permille / 10.0);
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
@@ -26,11 +27,18 @@ public final class SimNode {
     /** An event for the node to handle; {@code message} is the request or reply that it came from, if any, or null. */
     record MailboxEntry(NodeEvent event, Message message) {
 
-        /** A short description without the payload. */
-        String summary() {
-            return message == null
-                    ? event.summary()
-                    : (message.isReply() ? "the reply to " : "") + message.methodName() + " from " + message.from();
+        /** What a node has done if it has handled this event, without the payload. */
+        Text activity() {
+            if (message != null) {
+                return message.isReply()
+                        ? Text.of("sim.handled-reply", message.methodName(), message.from())
+                        : Text.of("sim.handled-request", message.methodName(), message.from());
+            } else if (event instanceof NodeEvent.Start) {
+                return Text.of("sim.handled-start");
+            }
+            return event instanceof NodeEvent.TimerFired
+                    ? Text.of("sim.handled-timer", event.label())
+                    : Text.of("sim.handled-task", event.label());
         }
     }
 

@@ -309,15 +309,9 @@ public final class Simulation {
     private Batch handle(SimNode node, SimNode.MailboxEntry entry, Batch batch) {
         if (recorder != null) {
             recorder.beforeHandler(node, entry.event(), entry.message());
-            record(
-                    node.address(),
-                    "handles",
-                    entry.message() != null
-                            ? text(entry.message())
-                                    + (isIgnored(entry.message())
-                                            ? " (after the deadline of the call, so the callback does not run)"
-                                            : "")
-                            : entry.event().summary());
+            String event = entry.message() == null ? entry.event().summary() : text(entry.message());
+            boolean isLate = entry.message() != null && isIgnored(entry.message());
+            record(node.address(), "handles", isLate ? Text.format("sim.after-deadline", event) : event);
         }
         hash.add(now);
         hash.add(node.number());
@@ -354,7 +348,7 @@ public final class Simulation {
             CallbackFailure.rethrow();
             return effects;
         } catch (Throwable e) {
-            throw failure(node, "handled " + entry.summary(), e);
+            throw failure(node, entry.activity(), e);
         } finally {
             runningNode = null;
         }
@@ -364,7 +358,7 @@ public final class Simulation {
      * Wraps whatever the code of a node has thrown. Rethrows JVM errors other than a stack overflow, because a lack of
      * memory, for example, concerns all nodes.
      */
-    private static RuntimeException failure(SimNode node, String activity, Throwable thrown) {
+    private static RuntimeException failure(SimNode node, Text activity, Throwable thrown) {
         if (thrown instanceof VirtualMachineError error && !(error instanceof StackOverflowError)) {
             throw error;
         }
@@ -401,7 +395,7 @@ public final class Simulation {
             kind = event.kind();
             text = text(event);
         } catch (Throwable e) {
-            throw failure(node, "described a trace event", e);
+            throw failure(node, Text.of("sim.described-trace-event"), e);
         }
         record(node.address(), kind, text);
     }
@@ -597,7 +591,7 @@ public final class Simulation {
         runningNode = node;
         node.powerOn(seed, now);
         runningNode = null;
-        record(node.address(), "boots", "incarnation " + node.incarnation());
+        record(node.address(), "boots", Text.of("sim.incarnation", node.incarnation()));
         hash.add("boot");
         hash.add(node.number());
         observers.forEach(observer -> observer.onBoot(node));
@@ -639,13 +633,13 @@ public final class Simulation {
 
     /** Sets the speed of a node's clock; 1000 is the correct speed. */
     public void setClockRate(SimNode node, int permille) {
-        record(node.address(), "clock", permille + " permille");
+        record(node.address(), "clock", Text.of("sim.permille", permille));
         node.setClockRate(permille, now);
     }
 
     /** Sets how long each disk sync of a node takes; 0 restores the random times of the {@link DiskModel}. */
     public void setSyncTime(SimNode node, long micros) {
-        record(node.address(), "disk", micros == 0 ? "normal" : micros + " us per sync");
+        record(node.address(), "disk", micros == 0 ? Text.of("sim.normal-disk") : Text.of("sim.sync-time", micros));
         if (micros == 0) {
             fixedSyncMicros.remove(node.address());
         } else {
@@ -689,13 +683,13 @@ public final class Simulation {
 
     /** Heals all network faults. Faults of nodes remain. */
     public void healNetwork() {
-        record("-", "heals", "the network");
+        record("-", "heals", Text.of("sim.the-network"));
         network.becomeReliable();
     }
 
     /** Makes the network lose, duplicate and delay messages from now on. */
     public void makeUnreliable(Effect.UnreliableNetwork fault) {
-        record("network", "noise", fault.lossPermille() + " permille lost");
+        record("network", "noise", Text.of("sim.permille-lost", fault.lossPermille()));
         network.begin(fault);
     }
 
@@ -775,20 +769,13 @@ public final class Simulation {
 
     /** Like {@link #recordTestStep(String)}, but chooses the words only if the run is recorded. */
     public void recordTestStep(Text sentence) {
-        if (recorder != null) {
-            recordTestStep(sentence.toString());
-        }
+        record("test", "step", sentence);
     }
 
-    void record(Address node, String kind, String detail) {
+    /** Adds a line to the trace. {@code source} and {@code detail} become strings only if the run is recorded. */
+    void record(Object source, String kind, Object detail) {
         if (recorder != null) {
-            recorder.record(new TraceRecord(now, eventCount, node.text(), kind, detail));
-        }
-    }
-
-    void record(String source, String kind, String detail) {
-        if (recorder != null) {
-            recorder.record(new TraceRecord(now, eventCount, source, kind, detail));
+            recorder.record(new TraceRecord(now, eventCount, source.toString(), kind, String.valueOf(detail)));
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -11,11 +12,11 @@ import java.util.regex.Pattern;
  * itself be code under test, so its methods may throw. Therefore these methods are called only here, and the exception
  * is not kept.
  *
- * @param text type and message
+ * @param description type and message
  * @param frames stack trace; may be empty
  * @param causes the chain of causes, beginning with the direct one; at most four, and each without causes of its own
  */
-public record ThrowableSummary(String text, List<StackTraceElement> frames, List<ThrowableSummary> causes) {
+public record ThrowableSummary(Text description, List<StackTraceElement> frames, List<ThrowableSummary> causes) {
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int MAX_CAUSES = 4;
 
@@ -31,7 +32,9 @@ public record ThrowableSummary(String text, List<StackTraceElement> frames, List
                 && thrown.getCause() instanceof ExceptionInInitializerError first) {
             Matcher reason = REPEATED_INITIALISER_ERROR.matcher(String.valueOf(first.getMessage()));
             return new ThrowableSummary(
-                            reason.matches() ? reason.group(1) : messageOf(first), framesOf(first), List.of())
+                            reason.matches() ? Text.verbatim(reason.group(1)) : messageOf(first),
+                            framesOf(first),
+                            List.of())
                     .fromStaticInitialiser();
         }
         List<ThrowableSummary> causes = new ArrayList<>();
@@ -41,10 +44,15 @@ public record ThrowableSummary(String text, List<StackTraceElement> frames, List
         return new ThrowableSummary(textOf(thrown), framesOf(thrown), List.copyOf(causes));
     }
 
-    private static String textOf(Throwable thrown) {
-        String message = messageOf(thrown);
+    /** The words of {@link #description}. */
+    public String text() {
+        return description.toString();
+    }
+
+    private static Text textOf(Throwable thrown) {
+        Text message = CallbackFailure.factsOf(thrown).orElseGet(() -> messageOf(thrown));
         String type = thrown.getClass().getName();
-        return message.isEmpty() ? type : type + ": " + message;
+        return message.isEmpty() ? Text.of("sim.thrown", type) : Text.of("sim.thrown-with-message", type, message);
     }
 
     private static Throwable causeOf(Throwable thrown) {
@@ -56,15 +64,17 @@ public record ThrowableSummary(String text, List<StackTraceElement> frames, List
     }
 
     private ThrowableSummary fromStaticInitialiser() {
-        return new ThrowableSummary(text + " (in a static initialiser)", frames, causes);
+        return new ThrowableSummary(Text.of("sim.in-static-initialiser", description), frames, causes);
     }
 
-    private static String messageOf(Throwable thrown) {
+    private static Text messageOf(Throwable thrown) {
         try {
             String message = thrown.getMessage();
-            return message == null ? "" : message.substring(0, Math.min(MAX_MESSAGE_LENGTH, message.length()));
+            return message == null || message.isEmpty()
+                    ? Text.EMPTY
+                    : Text.verbatim(message.substring(0, Math.min(MAX_MESSAGE_LENGTH, message.length())));
         } catch (RuntimeException | StackOverflowError e) {
-            return "(its getMessage threw " + e.getClass().getName() + ")";
+            return Text.of("sim.get-message-threw", e.getClass().getName());
         }
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
@@ -46,10 +47,10 @@ final class WriteText {
             boolean isWholeKeyspace = range.from().isEmpty() && range.to().isEmpty();
             add(
                     range.keyspace(),
-                    isWholeKeyspace ? "delete all" : "delete range",
+                    isWholeKeyspace ? Text.format("sim.delete-all") : Text.format("sim.delete-range"),
                     isWholeKeyspace ? "" : describe(range));
         } else if (operation instanceof WriteBatch.Replace replace) {
-            add(replace.target(), "replaced by", replace.source());
+            add(replace.target(), Text.format("sim.replaced-by"), replace.source());
         }
     }
 
@@ -71,6 +72,6 @@ final class WriteText {
     private static String abbreviate(List<String> keys) {
         return keys.size() <= MAX_KEYS
                 ? String.join(" ", keys)
-                : String.join(" ", keys.subList(0, MAX_KEYS)) + " … (" + keys.size() + " in total)";
+                : Text.format("sim.first-of-many", String.join(" ", keys.subList(0, MAX_KEYS)), keys.size());
     }
 }

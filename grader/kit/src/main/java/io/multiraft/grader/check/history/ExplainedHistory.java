@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -78,32 +79,20 @@ public record ExplainedHistory(
                     place.stateAfter(),
                     violation
                             .filter(found -> found.offendingOperation().callIndex() == each.callIndex())
-                            .map(ExplainedHistory::problem)
+                            .map(found ->
+                                    found.details().problem(found.partition()).toString())
                             .orElse("")));
         }
         operations.sort(Comparator.comparingLong(ExplainedOperation::callIndex));
-        return new ExplainedHistory(
-                name(verdict), explanation(verdict, history.timeFormat()), operations, history.timeFormat());
-    }
-
-    private static String problem(Verdict.NotLinearizable<?, ?> violation) {
-        String difference = violation.details().difference();
-        return violation.details().describePossibleStates(violation.partition())
-                + (difference.isEmpty() ? "" : "; " + difference);
-    }
-
-    private static String name(Verdict<?, ?> verdict) {
-        return verdict instanceof Verdict.NotLinearizable
-                ? "Not linearizable"
-                : verdict instanceof Verdict.Undecided ? "Undecided" : "Linearizable";
-    }
-
-    private static String explanation(Verdict<?, ?> verdict, TimeFormat timeFormat) {
-        if (verdict instanceof Verdict.NotLinearizable<?, ?> violation) {
-            return violation.explanation(timeFormat);
-        } else if (verdict instanceof Verdict.Undecided<?, ?> undecided) {
-            return undecided.explanation(timeFormat);
+        TimeFormat times = history.timeFormat();
+        if (verdict instanceof Verdict.NotLinearizable<I, O> found) {
+            return new ExplainedHistory(
+                    Text.format("history.verdict-not-linearizable"), found.explanation(times), operations, times);
+        } else if (verdict instanceof Verdict.Undecided<I, O> undecided) {
+            return new ExplainedHistory(
+                    Text.format("history.verdict-undecided"), undecided.explanation(times), operations, times);
         }
-        return "There is an order of the operations that explains all results.";
+        return new ExplainedHistory(
+                Text.format("history.verdict-linearizable"), Text.format("history.order-exists"), operations, times);
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.check.history;
 
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +64,7 @@ final class HistoryFile {
                 new LineReader<RegisterModel.Input, RegisterModel.Output>(
                                 file, REGISTER_LINE, HistoryFile::parseRegisterLine)
                         .read(lines, new RegisterModel());
-            default ->
-                throw new IllegalArgumentException(
-                        file + ": unknown model " + format + "; use kv-partitioned, kv or etcd-register-cas");
+            default -> throw new IllegalArgumentException(Text.format("history.unknown-model", file, format));
         };
     }
 
@@ -75,7 +74,7 @@ final class HistoryFile {
         String type = line.group(2);
         Optional<String> value = Optional.ofNullable(line.group(6));
         if (isPorcupineFormat && (kind == KvModel.Kind.DELETE || (!type.equals("invoke") && !type.equals("ok")))) {
-            throw new IllegalArgumentException("kv-partitioned does not support :delete, :fail and :info");
+            throw new IllegalArgumentException(Text.format("history.unsupported-by-porcupine"));
         }
         boolean isWrite = kind == KvModel.Kind.PUT || kind == KvModel.Kind.APPEND;
         KvModel.Input input = new KvModel.Input(kind, line.group(4), isWrite ? value.orElse("") : "");
@@ -134,7 +133,7 @@ final class HistoryFile {
             case "write" -> new RegisterModel.Write(parseNumber(value));
             default -> {
                 if (!value.startsWith("[")) {
-                    throw new IllegalArgumentException("a :cas needs two values");
+                    throw new IllegalArgumentException(Text.format("history.cas-needs-two-values"));
                 }
                 String[] values = value.substring(1, value.length() - 1).split(" ", -1);
                 yield new RegisterModel.CompareAndSet(Long.parseLong(values[0]), Long.parseLong(values[1]));
@@ -146,7 +145,7 @@ final class HistoryFile {
         try {
             return Long.parseLong(value);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("the value does not match the operation", e);
+            throw new IllegalArgumentException(Text.format("history.wrong-value"), e);
         }
     }
 
@@ -188,7 +187,7 @@ final class HistoryFile {
             try {
                 Matcher matcher = pattern.matcher(text);
                 if (!matcher.matches()) {
-                    throw new IllegalArgumentException("this line does not match the format");
+                    throw new IllegalArgumentException(Text.format("history.wrong-format"));
                 }
                 parser.parse(matcher, this);
             } catch (IllegalArgumentException e) {
@@ -199,23 +198,21 @@ final class HistoryFile {
         void recordCall(String process, I input) {
             int operation = history.recordCall(Integer.parseInt(process), input, lineNumber);
             if (pendingCalls.put(process, new PendingCall<>(operation, input)) != null) {
-                throw new IllegalArgumentException(
-                        "process " + process + " calls an operation before its previous one has returned");
+                throw new IllegalArgumentException(Text.format("history.overlapping-calls", process));
             }
         }
 
         I pendingInput(String process) {
             PendingCall<I> call = pendingCalls.get(process);
             if (call == null) {
-                throw new IllegalArgumentException("process " + process + " returns without a call");
+                throw new IllegalArgumentException(Text.format("history.return-without-call", process));
             }
             return call.input();
         }
 
         void recordReturn(String process, I input, Optional<O> output) {
             if (!pendingInput(process).equals(input)) {
-                throw new IllegalArgumentException(
-                        "process " + process + " returns from an operation that it has not called");
+                throw new IllegalArgumentException(Text.format("history.return-from-other-call", process));
             }
             history.recordReturn(pendingCalls.remove(process).operation(), output, lineNumber);
         }

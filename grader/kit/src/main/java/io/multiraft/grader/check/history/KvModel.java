@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import com.google.common.base.Strings;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 
@@ -154,67 +156,72 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
 
     @Override
     public String describe(Input input, Optional<Output> output) {
-        String key = input.key().isEmpty() ? "\"\"" : input.key();
-        String request = switch (input.kind()) {
-            case GET -> "get(" + key + ")";
-            case PUT -> "put(" + key + ", " + abbreviated(input.value()) + ")";
-            case APPEND -> "append(" + key + ", " + abbreviated(input.value()) + ")";
-            case DELETE -> "delete(" + key + ")";
-        };
-        return request + output.map(known -> describe(known, input.kind())).orElse("");
+        return operationText(input, output).toString();
     }
 
-    private static String describe(Output output, Kind kind) {
+    @Override
+    public Text operationText(Input input, Optional<Output> output) {
+        String key = input.key().isEmpty() ? "\"\"" : input.key();
+        Text request = switch (input.kind()) {
+            case GET -> Text.concat("get(", key, ")");
+            case PUT -> Text.concat("put(", key, ", ", abbreviated(input.value()), ")");
+            case APPEND -> Text.concat("append(", key, ", ", abbreviated(input.value()), ")");
+            case DELETE -> Text.concat("delete(", key, ")");
+        };
+        return output.filter(known -> !(known instanceof Done) || input.kind() == Kind.DELETE)
+                .map(known -> Text.concat(request, " -> ", resultText(known)))
+                .orElse(request);
+    }
+
+    private static Text resultText(Output output) {
         if (output instanceof Found found) {
-            return " -> " + abbreviated(found.value());
-        } else if (output instanceof NoSuchKey) {
-            return " -> no such key";
+            return abbreviated(found.value());
         } else if (output instanceof Refused refused) {
-            return " -> refused: " + refused.reason();
+            return Text.of("result.refused", refused.reason());
         }
-        return kind == Kind.DELETE ? " -> done" : "";
+        return Text.of(output instanceof NoSuchKey ? "result.no-such-key" : "result.done");
     }
 
     @Override
     public String describe(Optional<Rope> state) {
-        return state.map(Rope::toString).map(KvModel::abbreviated).orElse("absent");
+        return stateText(state).toString();
+    }
+
+    @Override
+    public Text stateText(Optional<Rope> state) {
+        return state.map(value -> abbreviated(value.toString())).orElse(Text.of("history.absent"));
+    }
+
+    @Override
+    public String difference(Optional<Rope> state, Input input, Output output) {
+        return differenceText(state, input, output).toString();
     }
 
     /** Where a long value differs from the expected one. */
     @Override
-    public String difference(Optional<Rope> state, Input input, Output output) {
+    public Text differenceText(Optional<Rope> state, Input input, Output output) {
         if (!(output instanceof Found found) || state.isEmpty()) {
-            return "";
+            return Text.EMPTY;
         }
         String expected = state.get().toString();
-        int equalCharacters = 0;
-        while (equalCharacters < Math.min(expected.length(), found.value().length())
-                && expected.charAt(equalCharacters) == found.value().charAt(equalCharacters)) {
-            equalCharacters++;
-        }
-        if (Math.max(expected.length(), found.value().length()) <= SHORT_VALUE_CHARACTERS) {
-            return "";
-        }
-        return "after " + equalCharacters + " correct characters the result has "
-                + describeRest(found.value(), equalCharacters) + " instead of "
-                + describeRest(expected, equalCharacters);
+        int equal = Strings.commonPrefix(expected, found.value()).length();
+        return Math.max(expected.length(), found.value().length()) <= SHORT_VALUE_CHARACTERS
+                ? Text.EMPTY
+                : Text.of(
+                        "history.difference", equal, describeRest(found.value(), equal), describeRest(expected, equal));
     }
 
-    private static String describeRest(String value, int from) {
-        if (from == value.length()) {
-            return "nothing";
-        }
-        boolean fits = value.length() - from <= MAX_SHOWN_AFTER_DIFFERENCE;
-        return '"'
-                + (fits ? value.substring(from) : value.substring(from, from + MAX_SHOWN_AFTER_DIFFERENCE) + "…")
-                + '"';
+    private static Text describeRest(String value, int from) {
+        int to = Math.min(value.length(), from + MAX_SHOWN_AFTER_DIFFERENCE);
+        return from == to
+                ? Text.of("history.nothing")
+                : Text.verbatim('"' + value.substring(from, to) + (to < value.length() ? "…\"" : "\""));
     }
 
     /** Shows only the end of a long value, because that is what was appended last. */
-    private static String abbreviated(String value) {
+    private static Text abbreviated(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
-                ? '"' + value + '"'
-                : "\"…" + value.substring(value.length() - MAX_SHOWN_CHARACTERS) + "\" (" + value.length()
-                        + " characters)";
+                ? Text.verbatim('"' + value + '"')
+                : Text.of("history.long-value", value.substring(value.length() - MAX_SHOWN_CHARACTERS), value.length());
     }
 }

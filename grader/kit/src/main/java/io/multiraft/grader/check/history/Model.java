@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +44,21 @@ public interface Model<S, I, O> {
      */
     default String difference(S state, I input, O output) {
         return "";
+    }
+
+    /** Like {@link #describe(Object, Optional)}, for a model whose words are in the catalogue. */
+    default Text operationText(I input, Optional<O> output) {
+        return Text.verbatim(describe(input, output));
+    }
+
+    /** Like {@link #describe(Object)}, for a model whose words are in the catalogue. */
+    default Text stateText(S state) {
+        return Text.verbatim(describe(state));
+    }
+
+    /** Like {@link #difference}, for a model whose words are in the catalogue. */
+    default Text differenceText(S state, I input, O output) {
+        return ViolationDetails.verbatimOrEmpty(difference(state, input, output));
     }
 
     // ---- hints for Pruning.FULL; the defaults are correct for every model -------------------------------------------

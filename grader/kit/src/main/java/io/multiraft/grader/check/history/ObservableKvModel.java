@@ -5,6 +5,7 @@ import io.multiraft.grader.check.history.KvModel.Found;
 import io.multiraft.grader.check.history.KvModel.Input;
 import io.multiraft.grader.check.history.KvModel.Kind;
 import io.multiraft.grader.check.history.KvModel.Output;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -251,6 +252,6 @@ final class ObservableKvModel implements Model<ObservableKvModel.State, Input, O
         if (state instanceof ReadPrefix prefix) {
             return model.describe(Optional.of(Rope.of(readValues[prefix.first()].substring(0, prefix.length()))));
         }
-        return state instanceof Absent ? "absent" : "a value that no client has read";
+        return state instanceof Absent ? Text.format("history.absent") : Text.format("history.unread-value");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -77,17 +78,17 @@ final class PossibleStatesSearch<S, I, O> {
         if (states.isEmpty()) {
             states.add(stateAfterLongestLinearization());
         }
-        String lastOperation = longestLinearization.isEmpty()
-                ? ""
+        Text lastOperation = longestLinearization.isEmpty()
+                ? Text.EMPTY
                 : describe(longestLinearization.get(longestLinearization.size() - 1));
-        String difference = offendingOperation
+        Text difference = offendingOperation
                 .output()
-                .map(output -> model.difference(states.iterator().next(), offendingOperation.input(), output))
-                .orElse("");
+                .map(output -> model.differenceText(states.iterator().next(), offendingOperation.input(), output))
+                .orElse(Text.EMPTY);
         return new ViolationDetails(
                 describe(offendingOperation),
                 lastOperation,
-                states.stream().map(model::describe).toList(),
+                states.stream().map(model::stateText).toList(),
                 isExhaustive,
                 difference);
     }
@@ -136,7 +137,7 @@ final class PossibleStatesSearch<S, I, O> {
         return state;
     }
 
-    private String describe(Operation<I, O> operation) {
-        return model.describe(operation.input(), operation.output());
+    private Text describe(Operation<I, O> operation) {
+        return model.operationText(operation.input(), operation.output());
     }
 }

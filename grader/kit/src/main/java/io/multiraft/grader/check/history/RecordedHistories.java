@@ -2,6 +2,7 @@
 package io.multiraft.grader.check.history;
 
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,17 +53,15 @@ public final class RecordedHistories {
      */
     public List<ExpectedVerdict> expectedVerdicts() throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new IllegalArgumentException("there is no folder " + folder);
+            throw new IllegalArgumentException(Text.format("history.no-folder", folder));
         }
         Path table = folder.resolve("verdicts.tsv");
         if (!Files.isRegularFile(table) || !Files.isReadable(table)) {
-            throw new IllegalArgumentException(
-                    "there is no file " + table + "; choose a folder with recorded histories");
+            throw new IllegalArgumentException(Text.format("history.no-table", table));
         }
         List<String> lines = lines(table);
         if (lines.isEmpty() || !lines.get(0).startsWith(HEADER)) {
-            throw new IllegalArgumentException(table
-                    + ":1: the first line must be the header: file, model, verdict, ops, steps, separated by tabs");
+            throw new IllegalArgumentException(Text.format("history.no-header", table));
         }
         List<ExpectedVerdict> all = new ArrayList<>();
         for (int i = 1; i < lines.size(); i++) {
@@ -71,7 +70,7 @@ public final class RecordedHistories {
             }
         }
         if (all.isEmpty()) {
-            throw new IllegalArgumentException(table + " lists no histories");
+            throw new IllegalArgumentException(Text.format("history.empty-table", table));
         }
         return all;
     }
@@ -91,16 +90,14 @@ public final class RecordedHistories {
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw new IllegalArgumentException(table + ":" + line
-                + ": a row must have five columns, separated by tabs: file, model, verdict (Ok, Illegal or"
-                + " undecided), number of operations, number of steps");
+        throw new IllegalArgumentException(Text.format("history.wrong-row", table, line));
     }
 
     /** Reads the history of a row. */
     public RecordedHistory<?, ?, ?> read(ExpectedVerdict expected) throws IOException {
         Path file = folder.resolve(expected.file());
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new IllegalArgumentException("there is no file " + file + ", but verdicts.tsv lists it");
+            throw new IllegalArgumentException(Text.format("history.no-listed-file", file));
         }
         return HistoryFile.read(file, expected.model());
     }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Sequential specification of a register with read, write and compare-and-set. The register has no initial value. */
 public final class RegisterModel implements Model<Optional<Long>, RegisterModel.Input, RegisterModel.Output> {
+
+    private static final Text REGISTER = Text.of("history.register");
 
     /** An operation of the register. */
     public sealed interface Input {}
@@ -56,17 +59,17 @@ public final class RegisterModel implements Model<Optional<Long>, RegisterModel.
 
     @Override
     public Object partition(Input input) {
-        return "the register";
+        return REGISTER;
     }
 
     @Override
     public String describe(Input input, Optional<Output> output) {
         if (input instanceof Write write) {
-            return "write(" + write.value() + ")" + (isRefused(output) ? " -> refused" : "");
+            return "write(" + write.value() + ")" + (isRefused(output) ? " -> " + Text.format("history.refused") : "");
         }
         if (input instanceof CompareAndSet cas) {
             return "cas(" + cas.expected() + ", " + cas.value() + ")"
-                    + output.map(known -> known.isSuccess() ? " -> done" : " -> refused")
+                    + output.map(known -> " -> " + Text.format(known.isSuccess() ? "result.done" : "history.refused"))
                             .orElse("");
         }
         return "read()" + output.map(known -> " -> " + describe(known.value())).orElse("");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.Locale;
 
 /** How the call and return times of a history are displayed. */
@@ -17,7 +18,7 @@ public enum TimeFormat {
     LINE_NUMBERS {
         @Override
         public String format(long time) {
-            return "line " + time;
+            return Text.format("history.line", time);
         }
     };
 

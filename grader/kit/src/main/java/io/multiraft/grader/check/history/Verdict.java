@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,8 +51,13 @@ public sealed interface Verdict<I, O> {
             return explanation(TimeFormat.MICROSECONDS);
         }
 
-        /** Explains the violation in words: which client got which result when, and which result was possible. */
+        /** The words of {@link #facts}. */
         public String explanation(TimeFormat timeFormat) {
+            return facts(timeFormat).toString();
+        }
+
+        /** Which client got which result when, and which result was possible. */
+        public Text facts(TimeFormat timeFormat) {
             return details.describe(this, timeFormat);
         }
     }
@@ -67,10 +73,20 @@ public sealed interface Verdict<I, O> {
             implements Verdict<I, O> {
 
         /** Describes the undecided partitions and the prefix that is linearizable. */
+        public Text facts(TimeFormat timeFormat) {
+            Text undecided = Text.of("history.undecided", steps, Text.list(partitions));
+            return prefix.map(checked -> Text.of(
+                            "history.undecided-after-prefix",
+                            undecided,
+                            checked.operations,
+                            checked.totalOperations,
+                            timeFormat.format(checked.endTime)))
+                    .orElse(undecided);
+        }
+
+        /** The words of {@link #facts}. */
         public String explanation(TimeFormat timeFormat) {
-            return "undecided after " + steps + " steps (undecided partitions: "
-                    + String.join(", ", partitions.stream().map(String::valueOf).toList()) + ")"
-                    + prefix.map(checked -> "; " + checked.describe(timeFormat)).orElse("");
+            return facts(timeFormat).toString();
         }
     }
 
@@ -81,10 +97,5 @@ public sealed interface Verdict<I, O> {
      * @param totalOperations number of operations in all undecided partitions
      * @param endTime time at which the prefix ends, for display
      */
-    record CheckedPrefix(int operations, int totalOperations, long endTime) {
-        String describe(TimeFormat timeFormat) {
-            return "the first " + operations + " of " + totalOperations + " operations, until "
-                    + timeFormat.format(endTime) + ", are linearizable; the others were not decided";
-        }
-    }
+    record CheckedPrefix(int operations, int totalOperations, long endTime) {}
 }

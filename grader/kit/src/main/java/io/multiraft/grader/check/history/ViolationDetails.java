@@ -1,64 +1,98 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import com.google.common.collect.Lists;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 
 /**
  * Why a history is not linearizable, as text that the model has provided.
  *
- * @param offendingOperation the first operation whose result is not possible in any linearization
- * @param lastOperation the last operation of the longest linearization; empty if this linearization is empty
- * @param possibleStates states in which the offending operation could have been executed
- * @param isExhaustive whether {@code possibleStates} contains all such states
- * @param difference how the result of the offending operation differs from the first possible state; may be empty
+ * @param offending the first operation whose result is not possible in any linearization
+ * @param last the last operation of the longest linearization; empty if this linearization is empty
+ * @param states states in which the offending operation could have been executed
+ * @param isExhaustive whether {@code states} contains all such states
+ * @param mismatch how the result of the offending operation differs from the first possible state; may be empty
  */
-public record ViolationDetails(
-        String offendingOperation,
-        String lastOperation,
-        List<String> possibleStates,
-        boolean isExhaustive,
-        String difference) {
-
+public record ViolationDetails(Text offending, Text last, List<Text> states, boolean isExhaustive, Text mismatch) {
     private static final int MAX_SHOWN_STATES = 3;
 
     public ViolationDetails {
-        possibleStates = List.copyOf(possibleStates);
+        states = List.copyOf(states);
     }
 
-    String describe(Verdict.NotLinearizable<?, ?> violation, TimeFormat timeFormat) {
+    /** Details with words that are not in the catalogue. */
+    public ViolationDetails(String offending, String last, List<String> states, boolean isExhaustive, String mismatch) {
+        this(
+                Text.verbatim(offending),
+                verbatimOrEmpty(last),
+                Lists.transform(states, Text::verbatim),
+                isExhaustive,
+                verbatimOrEmpty(mismatch));
+    }
+
+    static Text verbatimOrEmpty(String words) {
+        return words.isEmpty() ? Text.EMPTY : Text.verbatim(words);
+    }
+
+    Text describe(Verdict.NotLinearizable<?, ?> violation, TimeFormat timeFormat) {
         Operation<?, ?> operation = violation.offendingOperation();
-        return "client " + operation.client() + ": " + offendingOperation + ", called at "
-                + timeFormat.format(operation.callTime())
-                + ", returned at " + timeFormat.format(operation.returnTime())
-                + ". No order of the operations explains this result: " + describePossibleStates(violation.partition())
-                + (difference.isEmpty() ? "" : "; " + difference)
-                + ". The longest order that was found for the earlier operations has "
-                + countOperations(violation.longestLinearization().size())
-                + " of " + violation.operations().size()
-                + (lastOperation.isEmpty()
-                        ? ""
-                        : " and ends with " + lastOperation + " by client "
-                                + violation
-                                        .longestLinearization()
-                                        .get(violation.longestLinearization().size() - 1)
-                                        .client())
-                + ".";
+        List<? extends Operation<?, ?>> longest = violation.longestLinearization();
+        int total = violation.operations().size();
+        return Text.sentences(
+                Text.of(
+                        "history.impossible-result",
+                        operation.client(),
+                        offending,
+                        timeFormat.format(operation.callTime()),
+                        timeFormat.format(operation.returnTime()),
+                        problem(violation.partition())),
+                last.isEmpty()
+                        ? Text.of("history.longest-order", longest.size(), total)
+                        : Text.of(
+                                "history.longest-order-ends",
+                                longest.size(),
+                                total,
+                                last,
+                                longest.get(longest.size() - 1).client()));
+    }
+
+    /** Why the result of the offending operation is impossible. */
+    Text problem(Object partition) {
+        return Text.join("text.join.semicolon", List.of(possibleStatesOf(partition), mismatch));
+    }
+
+    private Text possibleStatesOf(Object partition) {
+        int omitted = states.size() - MAX_SHOWN_STATES;
+        Text shown = Text.join(
+                "text.join.or", states.stream().limit(MAX_SHOWN_STATES).toList());
+        Text values = omitted > 0 ? Text.of("history.or-others", shown, omitted) : shown;
+        Object key = "".equals(partition) ? Text.of("history.empty-key") : partition;
+        return isExhaustive ? Text.of("history.only-values", key, values) : Text.of("history.some-values", key, values);
     }
 
     /** The possible states in words, for example {@code x can only have been "1" or "2" at that point}. */
     public String describePossibleStates(Object partition) {
-        int omitted = possibleStates.size() - MAX_SHOWN_STATES;
-        String states =
-                String.join(" or ", possibleStates.subList(0, Math.min(MAX_SHOWN_STATES, possibleStates.size())))
-                        + (omitted > 0 ? " or " + omitted + (omitted == 1 ? " other" : " others") : "");
-        Object subject = "".equals(partition) ? "the empty key" : partition;
-        return isExhaustive
-                ? subject + " can only have been " + states + " at that point"
-                : subject + " could have been " + states
-                        + " at that point, but no value was found that explains the result (the search was cut short)";
+        return possibleStatesOf(partition).toString();
     }
 
-    private static String countOperations(int operations) {
-        return operations == 1 ? "1 operation" : operations + " operations";
+    /** The words of {@link #offending}. */
+    public String offendingOperation() {
+        return offending.toString();
+    }
+
+    /** The words of {@link #last}. */
+    public String lastOperation() {
+        return last.toString();
+    }
+
+    /** The words of {@link #states}. */
+    public List<String> possibleStates() {
+        return Lists.transform(states, Text::toString);
+    }
+
+    /** The words of {@link #mismatch}. */
+    public String difference() {
+        return mismatch.toString();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
+import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -11,18 +12,19 @@ import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.TimeFormat;
 import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -110,13 +112,15 @@ public final class KvHistoryChecker {
         long maxValueBytes = command.getOperation() == Operation.APPEND
                 ? sentBytesByKey.get(command.getKey())
                 : command.getValue().size();
-        if (command.getKey().size() <= limits.maxKeyBytes() && maxValueBytes <= limits.maxValueBytes()) {
-            throw new Violation(
-                    Property.LINEARIZABILITY,
-                    "A client got the result TOO_LARGE for " + new KvModel().describe(input(command), Optional.empty())
-                            + ", but this command exceeds no limit. Keys may have " + limits.maxKeyBytes()
-                            + " bytes, and values may have " + limits.maxValueBytes() + " bytes.");
-        }
+        Violation.require(
+                command.getKey().size() > limits.maxKeyBytes() || maxValueBytes > limits.maxValueBytes(),
+                Property.LINEARIZABILITY,
+                () -> Text.of(
+                        "history.not-too-large",
+                        new KvModel().operationText(input(command), Optional.empty()),
+                        limits.maxKeyBytes(),
+                        limits.maxValueBytes(),
+                        input(command).key()));
     }
 
     /** Checks that no token occurs twice and that each client's tokens are in the order in which it appended them. */
@@ -129,22 +133,26 @@ public final class KvHistoryChecker {
             if (dot < 0 || number == null) {
                 continue; // no client has written this, which the check for linearizability will report
             }
-            if (!found.add(token)) {
-                throw exactlyOnceViolation("One command of a client appends the token " + token + " to key " + key
-                        + ", but the value contains it twice. " + describe(value));
-            }
             String client = token.substring(0, dot);
             Long previous = lastNumbers.put(client, number);
-            if (previous != null && previous > number) {
-                throw exactlyOnceViolation("Client " + client + " appended token " + token + " to key " + key
-                        + " before token " + client + "." + previous + ", but in the value, " + token + " comes after "
-                        + client + "." + previous + ". " + describe(value));
+            if (!found.add(token)) {
+                throw exactlyOnceViolation(Text.of("history.appended-twice", token, key, clientOf(token)), value);
+            } else if (previous != null && previous > number) {
+                throw exactlyOnceViolation(
+                        Text.of("history.appends-reordered", clientOf(token), token, key, client + "." + previous),
+                        value);
             }
         }
     }
 
-    private static Violation exactlyOnceViolation(String facts) {
-        return new Violation(Property.EXACTLY_ONCE, Property.LINEARIZABILITY, facts);
+    /** The number of the client that has written {@code token}; a string if the code under test has damaged the token. */
+    private static Object clientOf(String token) {
+        String client = token.split("\\.", -1)[0];
+        return Objects.requireNonNullElse(Longs.tryParse(client), client);
+    }
+
+    private static Violation exactlyOnceViolation(Text facts, String value) {
+        return new Violation(Property.EXACTLY_ONCE, Property.LINEARIZABILITY, Text.sentences(facts, describe(value)));
     }
 
     /**
@@ -154,15 +162,15 @@ public final class KvHistoryChecker {
     public void checkNoAppendIsLost(String key, Optional<String> value) {
         Collection<String> present = tokens(value.orElse(""));
         for (String token : acknowledgedTokens.getOrDefault(key, Set.of())) {
-            if (!present.contains(token)) {
-                throw new Violation(
-                        Property.LINEARIZABILITY,
-                        Property.EXACTLY_ONCE,
-                        "The append of token " + token + " to key " + key + " was acknowledged, but at the end of the"
-                                + " run "
-                                + value.map(found -> "the value does not contain it. " + describe(found))
-                                        .orElse("a Get returns no value."));
-            }
+            Violation.require(
+                    present.contains(token),
+                    Property.LINEARIZABILITY,
+                    Property.EXACTLY_ONCE,
+                    () -> value.isEmpty()
+                            ? Text.of("history.appended-key-lost", token, key, clientOf(token))
+                            : Text.sentences(
+                                    Text.of("history.append-lost", token, key, clientOf(token)),
+                                    describe(value.get())));
         }
     }
 
@@ -190,7 +198,7 @@ public final class KvHistoryChecker {
         RecordedHistory<?, KvModel.Input, KvModel.Output> recorded = history();
         Verdict<KvModel.Input, KvModel.Output> verdict = recorded.checkPrefixIfUndecided(MAX_SEARCH_STEPS);
         if (verdict instanceof Verdict.NotLinearizable<KvModel.Input, KvModel.Output> violation) {
-            throw new Violation(Property.LINEARIZABILITY, violation.explanation())
+            throw new Violation(Property.LINEARIZABILITY, violation.facts(recorded.timeFormat()))
                     .withHistory(ExplainedHistory.of(recorded, verdict));
         } else if (verdict instanceof Verdict.Undecided<KvModel.Input, KvModel.Output>) {
             throw new IllegalStateException("the linearizability check of "
@@ -214,19 +222,13 @@ public final class KvHistoryChecker {
     }
 
     private static List<String> tokens(String value) {
-        List<String> tokens = new ArrayList<>();
-        for (String token : value.split(";", -1)) {
-            if (!token.isEmpty()) {
-                tokens.add(token);
-            }
-        }
-        return tokens;
+        return Splitter.on(';').omitEmptyStrings().splitToList(value);
     }
 
-    private static String describe(String value) {
+    private static Text describe(String value) {
         return value.length() <= 120
-                ? "The value is " + value + "."
-                : "The value ends with " + value.substring(value.length() - 120) + ".";
+                ? Text.of("history.value-is", value)
+                : Text.of("history.value-ends", value.substring(value.length() - 120));
     }
 
     private static KvModel.Input input(KvCommand command) {
@@ -243,7 +245,7 @@ public final class KvHistoryChecker {
         } else if (result instanceof KvResult.NoSuchKey) {
             return new KvModel.NoSuchKey();
         } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return new KvModel.Refused("longer than " + tooLarge.limitBytes() + " bytes");
+            return new KvModel.Refused(Text.format("history.longer-than", tooLarge.limitBytes()));
         }
         return new KvModel.Done();
     }
