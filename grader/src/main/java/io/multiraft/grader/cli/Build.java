@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +25,9 @@ public final class Build {
             throw new UncheckedIOException(e);
         }
         String commit = build.getProperty("commit", "");
-        return build.getProperty("version", "(not packaged)") + " (commit "
-                + (commit.matches("\\p{XDigit}+.*") ? commit : "unknown") + ")";
+        return Text.format(
+                "cli.build",
+                build.containsKey("version") ? build.get("version") : Text.of("cli.not-packaged"),
+                commit.matches("\\p{XDigit}+.*") ? commit : Text.of("cli.unknown-commit"));
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.check.history.RecordedHistories;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.HistoryTimeline;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,45 +25,24 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Checks recorded client histories for linearizability and compares the results with known verdicts. */
-@Command(
-        name = "check",
-        headerHeading = "Example: ./lab check grader/src/test/resources/histories/own%n%n",
-        description =
-                "Check recorded client histories for linearizability, and compare the results with the verdicts in"
-                        + " DIR/verdicts.tsv.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "check", mixinStandardHelpOptions = true, sortOptions = false)
 final class CheckCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "Folder that contains the histories and verdicts.tsv.")
+    @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
-    @Option(
-            names = "--max-steps",
-            paramLabel = "N",
-            description =
-                    "Maximum number of search steps per history; a history that needs more is undecided. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "5000000")
+    @Option(names = "--max-steps", paramLabel = "N", defaultValue = "5000000")
     private long maxSteps;
 
-    @Option(
-            names = "--pruned",
-            description =
-                    "Prune the search as the graded tests do. The verdicts are the same, but the numbers of steps cannot be"
-                            + " compared with those of other checkers.")
+    @Option(names = "--pruned")
     private boolean pruned;
 
-    @Option(names = "--explain", description = "Explain why a history is not linearizable.")
+    @Option(names = "--explain")
     private boolean explain;
 
-    @Option(
-            names = "--html",
-            paramLabel = "FILE|FOLDER",
-            description =
-                    "Write diagrams of the histories that are not linearizable. If the path ends with .html, only the first"
-                            + " diagram is written; otherwise, the path is a folder for all of them.")
+    @Option(names = "--html", paramLabel = "FILE|FOLDER")
     private Path html;
 
     private record Case(RecordedHistories.ExpectedVerdict expected, RecordedHistory<?, ?, ?> history) {}
@@ -70,13 +50,13 @@ final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (maxSteps < 1) {
-            throw new IllegalArgumentException("--max-steps must be at least 1, not " + maxSteps);
+            throw new IllegalArgumentException(Text.format("cli.max-steps-too-small", maxSteps));
         }
         List<Case> cases = read();
         DiagramWriter diagrams = new DiagramWriter();
         diagrams.createFolder();
         PrintWriter out = spec.commandLine().getOut();
-        out.println(row("file", "model", "ops", "expected", "verdict", "steps", "expected steps", ""));
+        out.println(row((Object[]) Text.format("cli.check-columns").split(",", -1)));
         long startNanos = System.nanoTime();
         List<String> different = new ArrayList<>();
         for (Case testCase : cases) {
@@ -84,14 +64,13 @@ final class CheckCommand implements Callable<Integer> {
                 different.add(testCase.expected().file());
             }
         }
-        out.println(String.format(
-                Locale.ROOT,
-                "%d of %d verdicts are as expected (%.1f s)",
+        out.println(Text.format(
+                "cli.expected-verdicts",
                 cases.size() - different.size(),
                 cases.size(),
-                (System.nanoTime() - startNanos) / 1e9));
+                String.format(Locale.ROOT, "%.1f", (System.nanoTime() - startNanos) / 1e9)));
         if (!different.isEmpty()) {
-            out.println("different: " + String.join(", ", different));
+            out.println(Text.format("cli.different-verdicts", String.join(", ", different)));
         }
         diagrams.report();
         return different.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
@@ -107,7 +86,7 @@ final class CheckCommand implements Callable<Integer> {
             }
             return cases;
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read " + folder + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(Text.format("cli.cannot-read", folder, e.getMessage()), e);
         }
     }
 
@@ -128,7 +107,11 @@ final class CheckCommand implements Callable<Integer> {
                 actualVerdict,
                 String.valueOf(checked.verdict().steps()),
                 String.valueOf(expected.steps()),
-                same ? "" : operations == expected.operations() ? "  DIFFERS" : "  WRONG NUMBER OF OPERATIONS"));
+                same
+                        ? ""
+                        : operations == expected.operations()
+                                ? Text.format("cli.verdict-differs")
+                                : Text.format("cli.wrong-number-of-operations")));
         if (checked.verdict() instanceof Verdict.NotLinearizable<?, ?> violation) {
             if (explain) {
                 out.println("    " + violation.explanation(testCase.history().timeFormat()));
@@ -162,7 +145,7 @@ final class CheckCommand implements Callable<Integer> {
                 try {
                     Files.createDirectories(parent);
                 } catch (IOException e) {
-                    throw new IllegalArgumentException("cannot create the folder " + parent, e);
+                    throw new IllegalArgumentException(Text.format("cli.cannot-create-folder", parent), e);
                 }
             }
         }
@@ -178,7 +161,7 @@ final class CheckCommand implements Callable<Integer> {
             try {
                 checked.writePage(page, file);
             } catch (UncheckedIOException e) {
-                throw new IllegalArgumentException("cannot write " + page + ": " + e.getCause(), e);
+                throw new IllegalArgumentException(Text.format("cli.cannot-write", page, e.getCause()), e);
             }
             written++;
         }
@@ -193,12 +176,11 @@ final class CheckCommand implements Callable<Integer> {
             }
             PrintWriter out = spec.commandLine().getOut();
             if (written == 0) {
-                out.println("no diagram was written: no violations were found");
+                out.println(Text.format("cli.no-violations"));
             } else if (skipped > 0) {
-                out.println("wrote a diagram of the first violation to " + html + "; name a folder instead to get all "
-                        + (written + skipped));
+                out.println(Text.format("cli.wrote-first-diagram", html, written + skipped));
             } else {
-                out.println("wrote " + written + (written == 1 ? " diagram to " : " diagrams to ") + html);
+                out.println(Text.format("cli.wrote-diagrams", written, html));
             }
         }
     }

@@ -16,23 +16,14 @@ import picocli.CommandLine.Spec;
 /** Creates, updates and checks the repository in which students work. */
 @Command(
         name = "course",
-        headerHeading = "Example: ./lab course new ../labs%n%n",
-        description =
-                "Create the repository in which your students work, update it, or check it before you publish it.",
         mixinStandardHelpOptions = true,
         subcommands = {CourseNewCommand.class, CourseUpdateCommand.class})
 final class CourseCommand {
     @Spec
     private CommandSpec spec;
 
-    @Command(
-            name = "check",
-            headerHeading = "Example: ./lab course check ../labs%n%n",
-            description =
-                    "Check that a repository for students contains no code of the reference and no hidden tests, and that"
-                            + " its given code is unchanged. The whole history of Git is checked, too.",
-            mixinStandardHelpOptions = true)
-    int check(@Parameters(paramLabel = "DIR", description = "Folder of the repository.") Path folder) {
+    @Command(name = "check", mixinStandardHelpOptions = true)
+    int check(@Parameters(paramLabel = "DIR", descriptionKey = "DIR") Path folder) {
         if (!Files.isDirectory(folder)) {
             throw new IllegalArgumentException("the folder " + folder + " does not exist");
         }

@@ -23,24 +23,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Creates a repository for students, and beside it the jars with the reference of each lab. */
-@Command(
-        name = "new",
-        headerHeading = "Example: ./lab course new ../labs%n%n",
-        description = "Create the repository in which your students work. A second folder, DIR-reference, gets the"
-                + " finished code of each lab as a file, which you can publish after the deadline of the lab.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "new", mixinStandardHelpOptions = true, sortOptions = false)
 final class CourseNewCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "Folder of the new repository. It must not exist.")
+    @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
-    @Option(
-            names = "--labs",
-            paramLabel = "1-N",
-            description = "The labs that your students do, for example 1-2. Default: all labs.")
+    @Option(names = "--labs", paramLabel = "1-N")
     private String range;
 
     @Override

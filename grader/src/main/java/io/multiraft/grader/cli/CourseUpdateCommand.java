@@ -24,24 +24,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Brings a repository for students up to date. */
-@Command(
-        name = "update",
-        headerHeading = "Example: ./lab course update ../labs%n%n",
-        description = "Bring the grader, the given code and the handouts in a repository for students up to date. The"
-                + " packages that students write are never touched, and pages that you have changed are kept.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "update", mixinStandardHelpOptions = true, sortOptions = false)
 final class CourseUpdateCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "Folder of the repository, which ./lab course new has created.")
+    @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
-    @Option(
-            names = "--labs",
-            paramLabel = "1-N",
-            description = "Also add later labs, for example 1-3. Default: the labs that it has.")
+    @Option(names = "--labs", paramLabel = "1-N")
     private String range;
 
     @Override

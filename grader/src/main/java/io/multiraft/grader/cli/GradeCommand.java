@@ -13,6 +13,7 @@ import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,62 +28,36 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs graded tests and reports the points. */
-@Command(
-        name = "grade",
-        headerHeading = "Example: ./lab grade 1A%n%n",
-        description = "Run graded tests and report the points. The failure to fix first is described in detail.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "grade", mixinStandardHelpOptions = true, sortOptions = false)
 final class GradeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "TARGET",
-            description = "Tests to run: all, a lab (lab1), a step (1B), or the name or title of a test. Default:"
-                    + " ${DEFAULT-VALUE}.",
-            defaultValue = "all")
+    @Parameters(paramLabel = "TARGET", descriptionKey = "TARGET", defaultValue = "all")
     private List<String> targets;
 
     @Mixin
     private AllLayerOptions layers;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description =
-                    "Seed from which the seeds of all runs are derived. Default: 1; with --isolated, a new secret.")
+    @Option(names = "--seed", paramLabel = "N")
     private Long seed;
 
-    @Option(
-            names = "--schedules",
-            paramLabel = "N",
-            description = "Total number of random fault schedules, divided among the tests that use them. Default: each"
-                    + " test has its own number.")
+    @Option(names = "--schedules", paramLabel = "N", descriptionKey = "schedules-of-grade")
     private Integer schedules;
 
-    @Option(
-            names = "--jobs",
-            paramLabel = "N",
-            description = "Number of runs at a time; it does not affect the result. Default: the number of processors.")
+    @Option(names = "--jobs", paramLabel = "N")
     private Integer jobs;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write the report to FILE as JSON.")
+    @Option(names = "--json", paramLabel = "FILE")
     private Path json;
 
-    @Option(names = "--junit-xml", paramLabel = "FILE", description = "Also write the report to FILE as JUnit XML.")
+    @Option(names = "--junit-xml", paramLabel = "FILE")
     private Path junitXml;
 
-    @Option(
-            names = "--coverage",
-            description = "Also show how often the randomized tests reached certain situations, for example elections.")
+    @Option(names = "--coverage")
     private boolean coverage;
 
-    @Option(
-            names = "--brief",
-            description =
-                    "Report failures without shrinking their schedules, writing traces and finding the faulty layer. This is"
-                            + " faster, and the points are the same.")
+    @Option(names = "--brief")
     private boolean brief;
 
     @Mixin
@@ -91,7 +66,7 @@ final class GradeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
-            throw new IllegalArgumentException("--schedules and --jobs must be positive");
+            throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
         List<TestCase> tests = new TestCatalogue().select(targets);
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
@@ -112,10 +87,7 @@ final class GradeCommand implements Callable<Integer> {
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
         if (report.isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("lab: the grading reached the time limit of " + timeLimit.toMinutes()
-                            + " min. Use --time-limit to allow more time.");
+            spec.commandLine().getErr().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.FAILURE;
         }
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.

@@ -22,23 +22,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Prints a hint. Each repetition of the command reveals one more level of the hint. */
-@Command(
-        name = "hint",
-        headerHeading = "Example: ./lab hint%n%n",
-        description =
-                "Print a hint for the last failure, or for the beginning of a step. Each further call adds the next"
-                        + " level: a question, the rule, and the method to look at.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "hint", mixinStandardHelpOptions = true, sortOptions = false)
 final class HintCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "STEP | TEST",
-            description =
-                    "A step, or the name or title of a test. Default: the last failure, or else the current step.",
-            arity = "0..*")
+    @Parameters(paramLabel = "STEP | TEST", descriptionKey = "STEP", arity = "0..*")
     private List<String> targets = List.of();
 
     @Override

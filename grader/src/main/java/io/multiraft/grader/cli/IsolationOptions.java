@@ -3,6 +3,7 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -18,35 +19,16 @@ final class IsolationOptions {
     private static final int MIN_SECRET_BYTES = 16;
     private static final int DEFAULT_TIME_LIMIT_MINUTES = 60;
 
-    @Option(
-            names = "--isolated",
-            description =
-                    "Run the code in separate processes, and judge it in a process that does not load it. Use this to"
-                            + " grade code that you do not trust. It takes two to three times as long.")
+    @Option(names = "--isolated")
     private boolean isolated;
 
-    @Option(
-            names = "--sandbox",
-            paramLabel = "MODE",
-            description =
-                    "With --isolated: auto uses bubblewrap if it works, require refuses to grade without it, and off"
-                            + " does not use it. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "auto")
+    @Option(names = "--sandbox", paramLabel = "MODE", defaultValue = "auto")
     private String mode;
 
-    @Option(
-            names = "--seed-file",
-            paramLabel = "FILE",
-            description =
-                    "With --isolated: file with a secret of at least 16 bytes, from which the seeds of all runs are"
-                            + " derived. The same file gives the same report.")
+    @Option(names = "--seed-file", paramLabel = "FILE")
     private Path seedFile;
 
-    @Option(
-            names = "--time-limit",
-            paramLabel = "MINUTES",
-            description = "With --isolated: a grading that takes longer ends without a report. Default: "
-                    + DEFAULT_TIME_LIMIT_MINUTES + ".")
+    @Option(names = "--time-limit", paramLabel = "MINUTES")
     private Long timeLimitMinutes;
 
     /** How long an isolated grading may take. */
@@ -56,7 +38,7 @@ final class IsolationOptions {
         }
         requireIsolated("--time-limit");
         if (timeLimitMinutes < 1) {
-            throw new IllegalArgumentException("--time-limit must be positive");
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--time-limit"));
         }
         return Duration.ofMinutes(timeLimitMinutes);
     }
@@ -66,7 +48,7 @@ final class IsolationOptions {
         if (seedFile != null) {
             requireIsolated("--seed-file");
             if (seed.isPresent()) {
-                throw new IllegalArgumentException("--seed and --seed-file exclude each other");
+                throw new IllegalArgumentException(Text.format("cli.two-seeds"));
             }
             return RunSeeds.from(secret());
         }
@@ -82,20 +64,18 @@ final class IsolationOptions {
         try {
             byte[] secret = Files.readAllBytes(seedFile);
             if (secret.length < MIN_SECRET_BYTES) {
-                throw new IllegalArgumentException("the file " + seedFile + " has " + secret.length
-                        + " bytes, but a secret needs at least " + MIN_SECRET_BYTES
-                        + "; create one with: head -c 32 /dev/urandom > " + seedFile);
+                throw new IllegalArgumentException(
+                        Text.format("cli.secret-too-short", seedFile, secret.length, MIN_SECRET_BYTES));
             }
             return secret;
         } catch (IOException e) {
-            throw new IllegalArgumentException("the file " + seedFile
-                    + " cannot be read; create a secret with: head -c 32 /dev/urandom > " + seedFile);
+            throw new IllegalArgumentException(Text.format("cli.secret-unreadable", seedFile));
         }
     }
 
     private void requireIsolated(String option) {
         if (!isolated) {
-            throw new IllegalArgumentException(option + " needs --isolated");
+            throw new IllegalArgumentException(Text.format("cli.needs-isolated", option));
         }
     }
 
@@ -120,7 +100,7 @@ final class IsolationOptions {
         try {
             return Sandbox.Mode.valueOf(mode.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--sandbox must be auto, require or off, not " + mode, e);
+            throw new IllegalArgumentException(Text.format("cli.unknown-sandbox-mode", mode), e);
         }
     }
 }

@@ -14,12 +14,14 @@ import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.text.Text;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.ResourceBundle;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
@@ -36,6 +38,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(name = "lab", mixinStandardHelpOptions = true)
 public final class Lab implements Callable<Integer> {
     private static final int HELP_WIDTH = 100;
+    private static final String HELP_TEXTS = "io.multiraft.grader.cli.help";
 
     private static final List<Class<?>> COMMANDS = List.of(
             GradeCommand.class,
@@ -77,7 +80,7 @@ public final class Lab implements Callable<Integer> {
             System.exit(ExitCode.CANNOT_START);
         } catch (VirtualMachineError
                 | AssertionError e) { // if it were not caught, the exit code would be that of failed tests
-            System.err.println("lab: internal error: " + e);
+            System.err.println(Text.format("cli.internal-error", e));
             System.exit(ExitCode.INTERNAL_ERROR);
         }
     }
@@ -121,20 +124,23 @@ public final class Lab implements Callable<Integer> {
         commandLine.setUsageHelpWidth(HELP_WIDTH).setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.getCommandSpec().usageMessage().sectionKeys(List.of(Overview.SECTION));
         commandLine.getHelpSectionMap().put(Overview.SECTION, help -> Overview.text());
-        completeHelp(commandLine);
+        commandLine.setHelpFactory((command, colors) -> new CommandLine.Help(withHelpTexts(command), colors));
+        addVersion(commandLine);
         return commandLine;
     }
 
-    /** Adds headings to the help of {@code command} and its subcommands, and lets them print the version. */
-    private static void completeHelp(CommandLine command) {
-        command.getCommandSpec()
-                .versionProvider(new Version())
-                .usageMessage()
-                .descriptionHeading("%n")
-                .parameterListHeading("%nParameters:%n")
-                .optionListHeading("%nOptions:%n")
-                .commandListHeading("%nCommands:%n");
-        command.getSubcommands().values().forEach(Lab::completeHelp);
+    /** Loads the texts of the help. Most calls need none, so this is not done when the parser is created. */
+    private static CommandSpec withHelpTexts(CommandSpec command) {
+        if (command.resourceBundle() == null) {
+            command.root().commandLine().setResourceBundle(ResourceBundle.getBundle(HELP_TEXTS));
+        }
+        return command;
+    }
+
+    /** Lets {@code command} and its subcommands print the version. */
+    private static void addVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(new Version());
+        command.getSubcommands().values().forEach(Lab::addVersion);
     }
 
     private static int reportFailure(Exception exception, CommandLine command) {
@@ -148,20 +154,17 @@ public final class Lab implements Callable<Integer> {
             command.getErr().println("lab: " + exception.getMessage());
             return ExitCode.CANNOT_START;
         } else if (exception instanceof InvalidPathException invalid) {
-            command.getErr()
-                    .println("lab: " + invalid.getInput() + " cannot be the name of a file on this system ("
-                            + invalid.getReason() + "); use another name");
+            command.getErr().println(Text.format("cli.invalid-file-name", invalid.getInput(), invalid.getReason()));
             return ExitCode.CANNOT_START;
         } else if (Throwables.getRootCause(exception) instanceof FileSystemException problem
                 && (problem instanceof AccessDeniedException || problem.getReason() != null)) {
-            command.getErr()
-                    .println("lab: cannot use " + problem.getFile() + " ("
-                            + Objects.toString(problem.getReason(), "access is denied")
-                                    .strip()
-                            + "); check the permissions and the free space, and that no other program has it open");
+            Object reason = problem.getReason() == null
+                    ? Text.of("cli.access-denied")
+                    : problem.getReason().strip();
+            command.getErr().println(Text.format("cli.cannot-use-file", problem.getFile(), reason));
             return ExitCode.INTERNAL_ERROR;
         }
-        command.getErr().println("lab: internal error: " + exception);
+        command.getErr().println(Text.format("cli.internal-error", exception));
         exception.printStackTrace(command.getErr());
         return ExitCode.INTERNAL_ERROR;
     }
@@ -178,31 +181,34 @@ public final class Lab implements Callable<Integer> {
     private static int reportWrongUsage(ParameterException exception) {
         CommandLine command = exception.getCommandLine();
         command.getErr()
-                .println("lab: " + describe(exception) + "; see ./"
-                        + command.getCommandSpec().qualifiedName() + " --help");
+                .println(Text.format(
+                        "cli.wrong-usage",
+                        describe(exception),
+                        command.getCommandSpec().qualifiedName()));
         return ExitCode.CANNOT_START;
     }
 
-    private static String describe(ParameterException exception) {
+    private static Text describe(ParameterException exception) {
         if (exception instanceof UnmatchedArgumentException unmatched) {
-            return "unknown argument " + String.join(" ", unmatched.getUnmatched())
-                    + unmatched.getSuggestions().stream()
-                            .findFirst()
-                            .map(name -> " (did you mean " + name + "?)")
-                            .orElse("");
+            Optional<Text> suggestion =
+                    unmatched.getSuggestions().stream().findFirst().map(name -> Text.of("names.suggestion", name));
+            return Text.of(
+                    "cli.unknown-argument", String.join(" ", unmatched.getUnmatched()), suggestion.orElse(Text.EMPTY));
         }
         CommandSpec command = exception.getCommandLine().getCommandSpec();
-        return command.subcommands().isEmpty() ? exception.getMessage() : missingSubcommand(command);
+        return command.subcommands().isEmpty() ? Text.verbatim(exception.getMessage()) : missingSubcommand(command);
     }
 
     /**
      * The error message for a command that was entered without its subcommand, such as {@code ./lab kv}. It lists the
      * subcommands and quotes the example from the help.
      */
-    private static String missingSubcommand(CommandSpec command) {
-        String names = String.join(", ", command.subcommands().keySet()).replaceFirst(", (?=\\w+$)", " or ");
-        String example = command.usageMessage().headerHeading().replaceFirst("(?s)^Example: (.*?)%n.*", "$1");
-        return names + " is missing, for example: " + example;
+    private static Text missingSubcommand(CommandSpec command) {
+        List<String> names = new ArrayList<>(command.subcommands().keySet());
+        String last = names.remove(names.size() - 1);
+        String example =
+                withHelpTexts(command).usageMessage().headerHeading().replaceFirst("(?s).*?(\\./lab.*?)%n.*", "$1");
+        return Text.of("cli.missing-subcommand", Text.join("text.join.or", List.of(Text.list(names), last)), example);
     }
 
     @Override
@@ -214,8 +220,7 @@ public final class Lab implements Callable<Integer> {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"Multi-Raft labs " + Build.describe() + ", Java " + System.getProperty("java.version")
-            };
+            return new String[] {Text.format("cli.version", Build.describe(), System.getProperty("java.version"))};
         }
     }
 }

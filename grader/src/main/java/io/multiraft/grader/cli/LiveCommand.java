@@ -21,39 +21,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Runs real server processes, injects faults and checks the results. */
-@Command(
-        name = "live",
-        headerHeading = "Example: ./lab live lab2 --seconds 20%n%n",
-        description =
-                "Run real server processes, inject faults, and check that the results of all clients are correct.",
-        mixinStandardHelpOptions = true)
+@Command(name = "live", mixinStandardHelpOptions = true)
 final class LiveCommand {
     @Spec
     private CommandSpec spec;
 
-    @Command(
-            name = "lab2",
-            headerHeading = "Example: ./lab live lab2 --seconds 20%n%n",
-            description =
-                    "Run three servers of the key-value store as processes. Kill, pause and restart them, and cut or"
-                            + " delay their connections. Check that the results of all clients are linearizable and no"
-                            + " acknowledged write is lost.",
-            mixinStandardHelpOptions = true,
-            sortOptions = false)
+    @Command(name = "lab2", mixinStandardHelpOptions = true, sortOptions = false)
     int lab2(@Mixin LiveOptions options) {
         return run(options, false);
     }
 
-    @Command(
-            name = "lab4",
-            headerHeading = "Example: ./lab live lab4 --seconds 20%n%n",
-            description =
-                    "Run three config servers and three groups of three servers as processes. Groups join and leave"
-                            + " and buckets move all the time. Kill, pause and restart servers and whole groups, and cut"
-                            + " or delay their connections. Check that the results of all clients are linearizable, no"
-                            + " acknowledged write is lost, and all transfers of buckets complete.",
-            mixinStandardHelpOptions = true,
-            sortOptions = false)
+    @Command(name = "lab4", mixinStandardHelpOptions = true, sortOptions = false)
     int lab4(@Mixin LiveOptions options) {
         return run(options, true);
     }

@@ -14,20 +14,13 @@ import picocli.CommandLine.Option;
 final class LiveOptions {
     private static final int MAX_SECONDS = 24 * 3_600;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            description = "Approximate duration of the fault injection in seconds. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "60")
+    @Option(names = "--seconds", paramLabel = "N", defaultValue = "60")
     private int seconds;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the faults and of the clients' commands. Default: random.")
+    @Option(names = "--seed", paramLabel = "N", descriptionKey = "seed-of-live")
     private Long seed;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write the report to FILE as JSON.")
+    @Option(names = "--json", paramLabel = "FILE")
     private Path json;
 
     @Mixin

@@ -32,62 +32,36 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Tests the grader itself with mutants, which must fail, and with correct variants, which must pass. */
-@Command(
-        name = "mutants",
-        headerHeading = "Example: ./lab mutants lab1%n%n",
-        description =
-                "Test the grader itself: it must detect the bug in every mutant of the reference. With --variants, it"
-                        + " must accept every correct variant.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "mutants", mixinStandardHelpOptions = true, sortOptions = false)
 final class MutantsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "TARGET",
-            description = "Patches to evaluate: all, a lab (lab1) or the id of a patch. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "all")
+    @Parameters(paramLabel = "TARGET", descriptionKey = "TARGET", defaultValue = "all")
     private List<String> targets;
 
-    @Option(names = "--list", description = "Only list the patches: id, step, expected properties and description.")
+    @Option(names = "--list")
     private boolean list;
 
-    @Option(names = "--variants", description = "Evaluate correct variants instead of mutants.")
+    @Option(names = "--variants")
     private boolean variants;
 
-    @Option(
-            names = "--hints",
-            description = "Check instead that the first hint for each mutant cites a rule that it breaks.")
+    @Option(names = "--hints")
     private boolean hints;
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "Read the patches from files DIR/LAB/ID.patch. Default: the patches of this repository.")
+    @Option(names = "--dir", paramLabel = "DIR")
     private Path folder;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed from which the seeds of all runs are derived. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "1")
+    @Option(names = "--seed", paramLabel = "N", defaultValue = "1")
     private long seed;
 
-    @Option(
-            names = "--schedules",
-            paramLabel = "N",
-            description = "Total number of random fault schedules, divided among the tests that use them. Default: each"
-                    + " test has its own number.")
+    @Option(names = "--schedules", paramLabel = "N", descriptionKey = "schedules-of-grade")
     private Integer schedules;
 
-    @Option(
-            names = "--jobs",
-            paramLabel = "N",
-            description = "Number of patches at a time. Default: the number of processors.")
+    @Option(names = "--jobs", paramLabel = "N")
     private Integer jobs;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write the report to FILE as JSON.")
+    @Option(names = "--json", paramLabel = "FILE")
     private Path json;
 
     @Override

@@ -7,6 +7,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,17 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Shows the last results of all steps. */
-@Command(
-        name = "progress",
-        headerHeading = "Example: ./lab progress%n%n",
-        description = "Show the last results of your code in all steps, without running any tests.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "progress", mixinStandardHelpOptions = true, sortOptions = false)
 final class ProgressCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--json", description = "Print JSON instead of a table.")
+    @Option(names = "--json")
     private boolean json;
 
     @Override
@@ -43,7 +39,7 @@ final class ProgressCommand implements Callable<Integer> {
                     .orElse("");
             steps.forEach(step -> out.println(row(step, step.step().equals(current))));
             if (steps.stream().anyMatch(StepProgress::outdated)) {
-                out.println("* The code has changed since these tests were run. Run them again: ./lab grade");
+                out.println(Text.format("cli.results-outdated"));
             }
         }
         return ExitCode.OK;
@@ -63,12 +59,12 @@ final class ProgressCommand implements Callable<Integer> {
 
     private static String describe(StepProgress step) {
         return switch (step.status()) {
-            case PASSED -> "passed";
+            case PASSED -> Text.format("cli.step-passed");
             case NOT_STARTED ->
                 step.passed() == 0
-                        ? "not started"
-                        : step.passed() + " of " + step.tests() + " tests passed, the others are not started";
-            default -> step.passed() + " of " + step.tests() + " tests passed";
+                        ? Text.format("cli.step-not-started")
+                        : Text.format("cli.step-partly-started", step.passed(), step.tests());
+            default -> Text.format("cli.step-partly-passed", step.passed(), step.tests());
         };
     }
 }

@@ -6,6 +6,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -35,7 +36,13 @@ final class ProgressLine implements Grading.Progress {
             return;
         }
         lastUpdateNanos = now;
-        show(String.format(Locale.ROOT, "%d of %d runs, %,d events%s", completed, total, events, failureSummary()));
+        Text runs = Text.of("cli.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events));
+        show(failed.stream()
+                .findFirst()
+                .map(first ->
+                        Text.of("cli.failures-so-far", runs, failed.size(), first.step(), shortened(first.title())))
+                .orElse(runs)
+                .toString());
     }
 
     /** Overwrites the line with spaces, because not every terminal understands the escape code that clears it. */
@@ -48,15 +55,6 @@ final class ProgressLine implements Grading.Progress {
     @Override
     public void failed(TestCase test, Property property, String message) {
         failed.add(test);
-    }
-
-    /** Names the first failed test, so that students do not have to wait for the report. */
-    private String failureSummary() {
-        return failed.stream()
-                .findFirst()
-                .map(first -> "; " + failed.size() + " failed, the first in " + first.step() + ": "
-                        + shortened(first.title()))
-                .orElse("");
     }
 
     private static String shortened(String title) {

@@ -18,33 +18,21 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Rebases patches that were written for an older version of the reference onto the current version. */
-@Command(
-        name = "rebase-patches",
-        headerHeading = "Example: ./lab rebase-patches HEAD --dir grader/src/test/mutants%n%n",
-        description =
-                "After the reference has changed, rewrite the patches of mutants or variants so that they apply again."
-                        + " Patches with conflicts or compile errors are listed and left unchanged.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "rebase-patches", mixinStandardHelpOptions = true, sortOptions = false)
 final class RebasePatchesCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "COMMIT", description = "The commit to which the patches still apply.")
+    @Parameters(paramLabel = "COMMIT", descriptionKey = "COMMIT")
     private String commit;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "The patches, as DIR/LAB/ID.patch.", required = true)
+    @Option(names = "--dir", paramLabel = "DIR", required = true)
     private Path patches;
 
-    @Option(
-            names = "--renames",
-            paramLabel = "FILE",
-            description =
-                    "File with renamed identifiers, one per line: Type.member newName. It is needed only for names that"
-                            + " occur in added lines of the patches, but nowhere else in the file that is patched.")
+    @Option(names = "--renames", paramLabel = "FILE")
     private Path renames;
 
-    @Option(names = "--variants", description = "The patches are correct variants, not mutants.")
+    @Option(names = "--variants")
     private boolean variants;
 
     @Override

@@ -14,6 +14,7 @@ import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -31,52 +32,31 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Repeats one run exactly and prints its trace. */
-@Command(
-        name = "replay",
-        headerHeading = "Example: ./lab replay --test electionsUnderRandomFaults --seed 1%n%n",
-        description =
-                "Repeat one run and print its trace. Without arguments, repeat the failure that the last report told you to"
-                        + " fix first.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "replay", mixinStandardHelpOptions = true, sortOptions = false)
 final class ReplayCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "FILE.schedule.json",
-            description = "File with the fault schedule of the run.",
-            arity = "0..1")
+    @Parameters(paramLabel = "FILE.schedule.json", descriptionKey = "FILE", arity = "0..1")
     private Path file;
 
-    @Option(names = "--test", paramLabel = "NAME", description = "Name or title of the test, instead of a file.")
+    @Option(names = "--test", paramLabel = "NAME")
     private String test;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the run, with --test. Default: that of the first run.")
+    @Option(names = "--seed", paramLabel = "N")
     private Long seed;
 
     @Mixin
     private AllLayerOptions layers;
 
     @SuppressWarnings("UnusedVariable") // text is the only format; the option exists for scripts
-    @Option(names = "--text", description = "Print the trace as text. This is the default.")
+    @Option(names = "--text")
     private boolean text;
 
-    @Option(
-            names = "--html",
-            paramLabel = "FILE",
-            description = "Also write a page that shows the run as a diagram. Open it in a browser.")
+    @Option(names = "--html", paramLabel = "FILE")
     private Path html;
 
-    @Option(
-            names = "--debug",
-            paramLabel = "PORT",
-            description = "Wait until a debugger connects to this port of your computer. Default: ${FALLBACK-VALUE}.",
-            arity = "0..1",
-            fallbackValue = "5005")
+    @Option(names = "--debug", paramLabel = "PORT", arity = "0..1", fallbackValue = "5005")
     private Integer debugPort;
 
     @Override
@@ -114,8 +94,8 @@ final class ReplayCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 isWritten
-                        ? "# page " + html.toAbsolutePath().toUri()
-                        : "# no page was written, because the run has no events, is incomplete or is too long");
+                        ? Text.format("cli.replay-page", html.toAbsolutePath().toUri())
+                        : Text.format("cli.replay-no-page"));
     }
 
     /**
@@ -125,8 +105,7 @@ final class ReplayCommand implements Callable<Integer> {
         LastFailure failure = new ProgressFile(LabHome.path())
                 .lastFailure()
                 .filter(LastFailure::replayable)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no failed run to repeat: grade a test first, or name a run with --test NAME"));
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.nothing-to-replay")));
         test = failure.test();
         seed = failure.seed();
         file = failure.schedule() == null ? null : LabHome.path().resolve(failure.schedule());
@@ -139,8 +118,7 @@ final class ReplayCommand implements Callable<Integer> {
             return List.of();
         }
         PrintWriter err = spec.commandLine().getErr();
-        err.println("lab: waiting for a debugger on port " + debugPort
-                + "; in your IDE, start the debug configuration \"Attach to lab\"");
+        err.println(Text.format("cli.waiting-for-debugger", debugPort));
         return List.of(
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + debugPort,
                 Grading.NO_TIMEOUTS);
@@ -148,7 +126,7 @@ final class ReplayCommand implements Callable<Integer> {
 
     private StoredSchedule readSchedule() {
         if (!Files.isReadable(file)) {
-            throw new IllegalArgumentException("the file " + file + " does not exist or cannot be read");
+            throw new IllegalArgumentException(Text.format("cli.unreadable-schedule", file));
         }
         return StoredSchedule.read(file);
     }
@@ -156,30 +134,33 @@ final class ReplayCommand implements Callable<Integer> {
     private static TestCase testCase(String name) {
         List<TestCase> found = new TestCatalogue().select(List.of(String.valueOf(name)));
         if (found.size() != 1) {
-            throw new IllegalArgumentException("--test requires the name of a single test, not " + name);
+            throw new IllegalArgumentException(Text.format("cli.not-one-test", name));
         }
         return found.get(0);
     }
 
     private void print(TestCase testCase, long runSeed, Path trace, RunOutcome outcome) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        out.println("# test " + testCase.name() + ", seed " + runSeed);
-        out.println("# seconds     event node     kind             details");
+        out.println(Text.format("cli.replay-heading", testCase.name(), runSeed));
+        out.println(Text.format("cli.replay-columns"));
         try (Stream<String> lines = Files.lines(trace)) {
             lines.forEach(out::println);
         }
         if (outcome.hasPassed()) {
-            out.println("# passed");
+            out.println(Text.format("cli.replay-passed"));
         } else {
-            out.println(String.format(
-                    Locale.ROOT,
-                    "# %s at %.6f s, event %d",
+            out.println(Text.format(
+                    "cli.replay-failed",
                     outcome.property() == null ? outcome.status() : outcome.property(),
-                    outcome.lastRun().map(RunOutcome.LastRun::micros).orElse(0L) / 1e6,
+                    String.format(
+                            Locale.ROOT,
+                            "%.6f",
+                            outcome.lastRun().map(RunOutcome.LastRun::micros).orElse(0L) / 1e6),
                     outcome.lastRun().map(RunOutcome.LastRun::events).orElse(0L)));
             out.println("# " + outcome.message());
         }
-        out.println(String.format(
-                Locale.ROOT, "# trace hash %016x", outcome.totals().traceHash()));
+        out.println(Text.format(
+                "cli.replay-hash",
+                String.format(Locale.ROOT, "%016x", outcome.totals().traceHash())));
     }
 }

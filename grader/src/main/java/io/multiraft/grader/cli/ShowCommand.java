@@ -6,6 +6,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.FailurePages;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.Browser;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -16,23 +17,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Opens the page of a failed test in the browser. */
-@Command(
-        name = "show",
-        headerHeading = "Example: ./lab show%n%n",
-        description = "Open the diagram of the failure that the last report told you to fix first.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "show", mixinStandardHelpOptions = true, sortOptions = false)
 final class ShowCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "TEST",
-            description = "Name of another failed test, or the beginning of its name.",
-            arity = "0..1")
+    @Parameters(paramLabel = "TEST", descriptionKey = "TEST", arity = "0..1")
     private String test = "";
 
-    @Option(names = "--print", description = "Only print the address of the page.")
+    @Option(names = "--print")
     private boolean printOnly;
 
     @Override
@@ -47,13 +40,10 @@ final class ShowCommand implements Callable<Integer> {
         Path page = pages.latest(TestNames.current(prefix))
                 .or(() -> pages.latest(prefix))
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no diagram of a failure" + (test.isEmpty() ? "" : " of " + test)
-                                + ": grade a test first, for example with ./lab grade 1A"));
+                        test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
         String address = page.toUri().toString();
         boolean isOpened = !printOnly && Browser.open(address);
-        spec.commandLine()
-                .getOut()
-                .println(isOpened || printOnly ? address : "Open this page in a browser: " + address);
+        spec.commandLine().getOut().println(isOpened || printOnly ? address : Text.format("cli.open-page", address));
         return ExitCode.OK;
     }
 }

@@ -17,19 +17,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Writes the source files that students start with. */
-@Command(
-        name = "skeleton",
-        headerHeading = "Example: ./lab skeleton /tmp/labs%n%n",
-        description =
-                "Write the source files that students start with, for all labs. Edited files are never overwritten.",
-        mixinStandardHelpOptions = true)
+@Command(name = "skeleton", mixinStandardHelpOptions = true)
 final class SkeletonCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "DIR",
-            description = "Root folder of the student's repository. It is created if it does not exist.")
+    @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
     @Override

@@ -13,21 +13,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Lists the graded tests. */
-@Command(
-        name = "tests",
-        headerHeading = "Example: ./lab tests lab1%n%n",
-        description = "List the graded tests with step, points, name and title.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "tests", mixinStandardHelpOptions = true, sortOptions = false)
 final class TestsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "TARGET",
-            description =
-                    "Tests to list: all, a lab (lab1), a step (1B) or the name of a test. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "all")
+    @Parameters(paramLabel = "TARGET", descriptionKey = "TARGET", defaultValue = "all")
     private List<String> targets;
 
     @Override

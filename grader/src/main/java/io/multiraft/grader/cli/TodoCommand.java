@@ -6,6 +6,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,17 +16,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Lists the methods that a student still has to write. */
-@Command(
-        name = "todo",
-        headerHeading = "Example: ./lab todo 1A%n%n",
-        description = "List the methods that you still have to write in a step, with file and line.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "todo", mixinStandardHelpOptions = true, sortOptions = false)
 final class TodoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "STEP", description = "For example 1A. Default: the current step.", arity = "0..1")
+    @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
     private String stepName;
 
     @Override
@@ -35,10 +31,10 @@ final class TodoCommand implements Callable<Integer> {
                 .filter(method -> method.step().equals(step.name()))
                 .toList();
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Step " + step.name() + ", " + step.title() + ": "
-                + (open.isEmpty()
-                        ? "no methods are marked as unfinished"
-                        : open.size() + (open.size() == 1 ? " method" : " methods") + " to write"));
+        out.println(
+                open.isEmpty()
+                        ? Text.format("cli.nothing-to-write", step.name(), step.title())
+                        : Text.format("cli.methods-to-write", step.name(), step.title(), open.size()));
         for (UnwrittenMethod method : open) {
             out.println();
             out.println("  " + method.name() + (method.instruction().isEmpty() ? "" : ": " + method.instruction()));
@@ -47,8 +43,8 @@ final class TodoCommand implements Callable<Integer> {
         out.println();
         out.println(
                 open.isEmpty()
-                        ? "Run the tests: ./lab grade " + step.name()
-                        : "The handout explains them in the best order: " + step.handout());
+                        ? Text.format("cli.run-tests", step.name())
+                        : Text.format("cli.see-handout", step.handout()));
         return ExitCode.OK;
     }
 }

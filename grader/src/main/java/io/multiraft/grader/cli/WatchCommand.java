@@ -10,14 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Runs the tests of a step whenever a file is saved. */
-@Command(
-        name = "watch",
-        headerHeading = "Example: ./lab watch 1A%n%n",
-        description = "Run the tests of a step again whenever you save a file, and show the first failure.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "watch", mixinStandardHelpOptions = true, sortOptions = false)
 final class WatchCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "STEP", description = "For example 1A. Default: the current step.", arity = "0..1")
+    @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
     private String stepName;
 
     @Override

@@ -15,6 +15,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -159,7 +160,7 @@ public final class ClassGrading {
             FileAccess.writeAll(folder.path().resolve(name), code.files());
             return gradeSources(folder.path(), name, code.hash());
         } catch (UncheckedIOException | InvalidPathException e) {
-            return withoutPoints(name, Status.ERROR, "reading the submission failed: " + e, null);
+            return withoutPoints(name, Status.ERROR, Text.format("feedback.reading-failed", e), null);
         }
     }
 
@@ -176,8 +177,7 @@ public final class ClassGrading {
     }
 
     private static String describeChanges(StudentCode code) {
-        return "the submission changes given code: " + String.join(", ", code.changedGivenCode())
-                + "; restore the original and hand in again";
+        return Text.format("feedback.given-code-changed", String.join(", ", code.changedGivenCode()));
     }
 
     /**
@@ -217,7 +217,7 @@ public final class ClassGrading {
             return SubmissionResult.graded(
                     submission, lab, codeHash, settings, outcome.report().get());
         } else if (outcome.timedOut()) {
-            return withoutPoints(submission, Status.TIMED_OUT, "the tests reached the time limit", codeHash);
+            return withoutPoints(submission, Status.TIMED_OUT, Text.format("feedback.time-limit-reached"), codeHash);
         } else if (outcome.exitCode() == 1) {
             // drop the lines that begin with "lab: ": they are about this machine, for example its missing sandbox
             String errors = outcome.messages().replaceAll("(?m)^lab: .*\\R", "");
@@ -242,12 +242,12 @@ public final class ClassGrading {
                 .map(name -> name.substring(name.lastIndexOf('/') + 1))
                 .toList();
         return missing.isEmpty()
-                ? withoutPoints(submission, Status.DOES_NOT_COMPILE, "the code does not compile: " + errors, codeHash)
+                ? withoutPoints(
+                        submission, Status.DOES_NOT_COMPILE, Text.format("feedback.does-not-compile", errors), codeHash)
                 : withoutPoints(
                         submission,
                         Status.MISSING_FILES,
-                        "the code does not compile, because files are missing: " + String.join(", ", missing) + "\n"
-                                + errors,
+                        Text.format("feedback.files-missing", String.join(", ", missing), errors),
                         codeHash);
     }
 

@@ -2,9 +2,9 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.course.LabDescription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The options with which a lab is graded. They belong to the results folder, so that later commands need not repeat
@@ -21,21 +21,23 @@ public record LabOptions(
         boolean requiresSandbox,
         boolean acceptsChangedCode) {
 
-    /** The default number of runs for each lab. It is lower than in {@code ./lab grade}, to save time. */
-    private static final Map<String, Long> DEFAULT_SCHEDULES =
-            Map.of("lab1", 5000L, "lab2", 2500L, "lab3", 600L, "lab4", 500L);
-
     private static final int DEFAULT_TIME_LIMIT_MINUTES = 20;
 
     /** The options for the first grading of {@code lab} in a new folder. */
     public static LabOptions defaults(String lab) {
-        return new LabOptions(1, true, DEFAULT_SCHEDULES.get(lab), DEFAULT_TIME_LIMIT_MINUTES, false, false);
+        return new LabOptions(
+                1, true, LabDescription.named(lab).classSchedules(), DEFAULT_TIME_LIMIT_MINUTES, false, false);
     }
 
     /** The options for the first grading of {@code lab} in a folder in which another lab has these. */
     public LabOptions inheritedBy(String lab) {
         return new LabOptions(
-                seed, true, DEFAULT_SCHEDULES.get(lab), DEFAULT_TIME_LIMIT_MINUTES, requiresSandbox, false);
+                seed,
+                true,
+                LabDescription.named(lab).classSchedules(),
+                DEFAULT_TIME_LIMIT_MINUTES,
+                requiresSandbox,
+                false);
     }
 
     /** These options with the seed, the isolation and the schedules of {@code settings}. */

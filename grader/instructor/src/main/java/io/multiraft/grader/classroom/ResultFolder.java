@@ -131,7 +131,7 @@ public final class ResultFolder {
             FileAccess.write(ignored, """
                     # the secret seed, and the names and grades of students
                     /.gitignore
-                    /lab[1-4]/
+                    /lab[0-9]/
                     /roster.json
                     /replaced-rosters/
                     /class.toml

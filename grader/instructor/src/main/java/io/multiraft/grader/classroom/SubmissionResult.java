@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -46,31 +47,25 @@ public record SubmissionResult(
 
     /** Whether a submission was graded, or why not. */
     public enum Status {
-        GRADED("graded"),
+        GRADED,
         /** The code does not compile. */
-        DOES_NOT_COMPILE("does not compile"),
+        DOES_NOT_COMPILE,
         /** The submission contains no code of the lab, or it does not compile because files are missing. */
-        MISSING_FILES("files are missing"),
+        MISSING_FILES,
         /** The submission changes code that students are given. */
-        CHANGED_GIVEN_CODE("given code was changed"),
+        CHANGED_GIVEN_CODE,
         /** The submission contains no source files. */
-        EMPTY("empty"),
+        EMPTY,
         /** The submission cannot be read, or it is not clear which of its files to grade. */
-        UNREADABLE("unreadable"),
+        UNREADABLE,
         /** The time limit was reached. */
-        TIMED_OUT("out of time"),
+        TIMED_OUT,
         /** The grader itself failed. The next grading tries again. */
-        ERROR("error in the grader");
-
-        private final String description;
-
-        Status(String description) {
-            this.description = description;
-        }
+        ERROR;
 
         /** The status in tables. */
         public String description() {
-            return description;
+            return Text.format("feedback.status-" + label());
         }
 
         /** Name of the status in JSON. */
@@ -96,7 +91,7 @@ public record SubmissionResult(
                 lab,
                 submission,
                 report.hasErrors() ? Status.ERROR : Status.GRADED,
-                report.hasErrors() ? "the grader failed in some tests" : null,
+                report.hasErrors() ? Text.format("feedback.grader-failed-in-tests") : null,
                 report.score(),
                 report.max(),
                 code,

@@ -26,7 +26,7 @@ public final class PatchRebase implements AutoCloseable {
      * A git pathspec that excludes the skeletons. Git could otherwise report a file of the reference as a renamed
      * skeleton.
      */
-    private static final String NO_SKELETONS = ":(exclude,glob)lab*/src/main/java/io/multiraft/lab[1-4]/**";
+    private static final String NO_SKELETONS = ":(exclude,glob)lab*/src/main/java/io/multiraft/lab[0-9]/**";
 
     /**
      * Result of rewriting a patch.

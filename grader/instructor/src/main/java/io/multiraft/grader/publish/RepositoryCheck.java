@@ -3,6 +3,7 @@ package io.multiraft.grader.publish;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public final class RepositoryCheck {
                 .toList();
         if (labs.isEmpty()) {
             throw new IllegalArgumentException(folder + " is not a repository for students: it has no folder "
-                    + Skeleton.moduleOf(home, "lab1") + "; ./lab course new creates one");
+                    + Layer.RAFT.module() + "; ./lab course new creates one");
         }
         List<String> problems = new ArrayList<>(leaksIn(folder));
         problems.addAll(new GivenFiles(new StudentRepository(home, labs).files()).problemsIn(folder));

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.charset.StandardCharsets;
@@ -148,10 +150,11 @@ public final class StudentRepository {
         for (String lab : labs) {
             String module = Skeleton.of(home, lab).module();
             addPage(module + "/README.md", read(module + "/README.md"));
-            addPage("docs/" + module + ".md", read("docs/" + module + ".md"));
+            String handout = LabDescription.named(lab).handout();
+            addPage(handout, read(handout));
         }
         PAGES.forEach(page -> addPage(page, read(page)));
-        if (labs.contains("lab4")) {
+        if (labs.contains(Layer.SHARD.lab())) {
             addPage(WALKTHROUGH, read(WALKTHROUGH));
         }
         for (String page :
@@ -166,7 +169,7 @@ public final class StudentRepository {
         StringBuilder rows = new StringBuilder();
         for (String lab : labs) {
             String module = Skeleton.of(home, lab).module();
-            String handout = "docs/" + module + ".md";
+            String handout = LabDescription.named(lab).handout();
             String title = read(handout).lines().findFirst().orElseThrow().replace("# ", "");
             rows.append("| [" + title + "](" + handout + ") | [" + module + "](" + module + "/README.md) |\n");
         }

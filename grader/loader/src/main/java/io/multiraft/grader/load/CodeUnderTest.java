@@ -38,9 +38,9 @@ public final class CodeUnderTest {
 
     /** What was thrown, its place in the code under test, and the same for each cause. */
     public static Text description(ThrowableSummary thrown) {
-        Text text = Text.of("load.exception", thrown.text(), place(thrown.frames()));
+        Text text = Text.of("load.exception", thrown.description(), place(thrown.frames()));
         for (var cause : thrown.causes()) {
-            text = Text.of("load.caused-by", text, cause.text(), place(cause.frames()));
+            text = Text.of("load.caused-by", text, cause.description(), place(cause.frames()));
         }
         return text;
     }

@@ -6,13 +6,10 @@ import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of each layer. */
 public final class AllLayerOptions extends ShardLayerOptions {
-    @Option(
-            names = "--config",
-            paramLabel = PARAMETER_LABEL,
-            description = "Implementation of the config server, if it differs from --impl.")
+    @Option(names = "--config", paramLabel = PARAMETER_LABEL, descriptionKey = "config-layer")
     private String config;
 
-    @Option(names = "--client", paramLabel = PARAMETER_LABEL, description = ClientLayerOptions.DESCRIPTION)
+    @Option(names = "--client", paramLabel = PARAMETER_LABEL)
     private String client;
 
     @Override

@@ -6,9 +6,8 @@ import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of a client. */
 public final class ClientLayerOptions extends LayerOptions {
-    static final String DESCRIPTION = "Implementation of the client, if it differs from --impl.";
 
-    @Option(names = "--client", paramLabel = PARAMETER_LABEL, description = DESCRIPTION)
+    @Option(names = "--client", paramLabel = PARAMETER_LABEL)
     private String client;
 
     @Override

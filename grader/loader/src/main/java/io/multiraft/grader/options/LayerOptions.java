@@ -23,12 +23,7 @@ public abstract class LayerOptions {
     private static final String MINE = "mine";
     private static final List<String> KEYWORDS = List.of(MINE, "reference");
 
-    @Option(
-            names = "--impl",
-            paramLabel = PARAMETER_LABEL,
-            description = "Implementation to run: mine (your code), reference, or the folder of another repository."
-                    + " Default: mine. Commands that start servers or clients use the reference instead of"
-                    + " unfinished labs.")
+    @Option(names = "--impl", paramLabel = PARAMETER_LABEL)
     private String implementation;
 
     /**

@@ -6,22 +6,13 @@ import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of each layer of a shard server. */
 public class ShardLayerOptions extends LayerOptions {
-    @Option(
-            names = "--raft",
-            paramLabel = PARAMETER_LABEL,
-            description = "Implementation of Raft, if it differs from --impl.")
+    @Option(names = "--raft", paramLabel = PARAMETER_LABEL)
     private String raft;
 
-    @Option(
-            names = "--kv",
-            paramLabel = PARAMETER_LABEL,
-            description = "Implementation of the key-value store and its replication, if it differs from --impl.")
+    @Option(names = "--kv", paramLabel = PARAMETER_LABEL)
     private String kv;
 
-    @Option(
-            names = "--shard",
-            paramLabel = PARAMETER_LABEL,
-            description = "Implementation of the sharded service, if it differs from --impl.")
+    @Option(names = "--shard", paramLabel = PARAMETER_LABEL)
     private String shard;
 
     @Override

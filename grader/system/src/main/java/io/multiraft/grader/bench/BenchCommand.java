@@ -3,7 +3,6 @@ package io.multiraft.grader.bench;
 
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.DestinationOptions;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
@@ -34,14 +33,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Measures throughput and latency of a running cluster. */
-@Command(
-        name = "bench",
-        headerHeading = "Example: ./lab bench mixed --seconds 5" + ClusterCommand.NEEDS_CLUSTER,
-        description =
-                "Measure throughput and latency of a running cluster. Each client sends its next command as soon as"
-                        + " the previous one has a result.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "bench", mixinStandardHelpOptions = true, sortOptions = false)
 public final class BenchCommand implements Callable<Integer> {
     /** The report compares the throughput in this many seconds at the start and at the end of the measurement. */
     private static final int COMPARED_SECONDS = 10;
@@ -51,85 +43,43 @@ public final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "put|get|mixed",
-            description = "Commands to send; mixed: half of them puts, half of them gets.")
+    @Parameters(paramLabel = "put|get|mixed", descriptionKey = "put")
     private Workload.Kind kind;
 
-    @Option(
-            names = "--clients",
-            paramLabel = "N",
-            description = "Number of clients. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "64")
+    @Option(names = "--clients", paramLabel = "N", defaultValue = "64")
     private int clients;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "S",
-            description = "Duration of the measurement in seconds. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "10")
+    @Option(names = "--seconds", paramLabel = "S", defaultValue = "10")
     private int seconds;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "S",
-            description = "Duration of the warm-up before the measurement in seconds. Default: 5; with --against, 30.")
+    @Option(names = "--warm-up", paramLabel = "S")
     private Integer warmUpSeconds;
 
-    @Option(
-            names = "--value-size",
-            paramLabel = "BYTES",
-            description = "Size of each value in bytes. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "100")
+    @Option(names = "--value-size", paramLabel = "BYTES", defaultValue = "100")
     private int valueBytes;
 
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            description = "Number of different keys. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "10000")
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "10000")
     private int keys;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "Time after which a client gives up a command. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "10")
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "10")
     private int timeout;
 
-    @Option(
-            names = "--moves",
-            paramLabel = "N",
-            description = "Make N moves during the measurement, each of one bucket to another group (only in a sharded"
-                    + " cluster). The report then shows the slowest command to a moved bucket and to any"
-                    + " other bucket, and each client uses only keys of a single bucket. Default:"
-                    + " ${DEFAULT-VALUE}.",
-            defaultValue = "0")
+    @Option(names = "--moves", paramLabel = "N", defaultValue = "0")
     private int moves;
 
-    @Option(
-            names = "--stages",
-            description = "Also show where the clients and each server spend their time, for example in syncs.")
+    @Option(names = "--stages")
     private boolean stages;
 
-    @Option(
-            names = "--against",
-            paramLabel = "etcd|jraft|rheakv",
-            description = "Compare with another system instead of measuring a running cluster. Starts three servers of"
-                    + " each system. etcd must be installed; the others are downloaded with Maven.")
+    @Option(names = "--against", paramLabel = "etcd|jraft|rheakv")
     private OtherSystem against;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "With --against: number of measurements of each system. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "5")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5")
     private int rounds;
 
     @Mixin
     private DestinationOptions destinationOptions;
 
-    @Option(names = "--json", description = "Print the report as JSON.")
+    @Option(names = "--json")
     private boolean json;
 
     @Mixin

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.SocketAddresses;
 import io.multiraft.node.Address;
 import java.security.Security;
@@ -29,8 +30,7 @@ public final class Addresses {
     public static List<Address> parse(String source, String text) {
         List<Address> addresses = parseWithoutLookup(source, text);
         if (addresses.stream().noneMatch(Addresses::hasKnownHost)) {
-            throw new CannotRunException(
-                    source + ": '" + addresses.get(0) + "' cannot be reached, because its host is unknown");
+            throw new CannotRunException(Text.format("cluster.unknown-host", source, addresses.get(0)));
         }
         return addresses;
     }
@@ -41,7 +41,7 @@ public final class Addresses {
         for (String each : text.split(",", -1)) {
             Address address = parseOne(source, each.strip());
             if (addresses.contains(address)) {
-                throw new CannotRunException(source + " names " + address + " twice");
+                throw new CannotRunException(Text.format("cluster.address-twice", source, address));
             }
             addresses.add(address);
         }
@@ -54,7 +54,7 @@ public final class Addresses {
         for (String route : routes) {
             String[] parts = route.split("=", -1);
             if (parts.length != 2) {
-                throw new CannotRunException("--route must have the form PEER=HOST:PORT, not '" + route + "'");
+                throw new CannotRunException(Text.format("cluster.invalid-route", route));
             }
             addresses.put(parseOne("--route", parts[0].strip()), parseOne("--route", parts[1].strip()));
         }
@@ -63,7 +63,7 @@ public final class Addresses {
 
     private static Address parseOne(String source, String text) {
         if (text.isEmpty() || !SocketAddresses.isWellFormed(new Address(text))) {
-            throw new CannotRunException(source + ": '" + text + "' is not an address of the form host:port");
+            throw new CannotRunException(Text.format("cluster.invalid-address", source, text));
         }
         return new Address(text);
     }

@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;
@@ -61,10 +62,10 @@ public final class BlockingKvClient implements AutoCloseable {
             return clients.<KvResult>call(0, (client, onResult) -> client.execute(command, onResult))
                     .get(timeout.plus(GRACE_PERIOD).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return new KvResult.GaveUp("the client has not returned a result");
+            return new KvResult.GaveUp(Text.format("cluster.no-result-of-client"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new KvResult.GaveUp("interrupted");
+            return new KvResult.GaveUp(Text.format("cluster.interrupted"));
         } catch (ExecutionException e) {
             throw clientFailure(e);
         }
@@ -74,7 +75,8 @@ public final class BlockingKvClient implements AutoCloseable {
     private static CannotRunException clientFailure(Exception failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause().getCause(), failure.getCause());
         return new CannotRunException(
-                "the client has failed: " + cause + CodeUnderTest.location(List.of(cause.getStackTrace())), failure);
+                Text.format("cluster.client-failed", cause, CodeUnderTest.place(List.of(cause.getStackTrace()))),
+                failure);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster;
 
 import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardLayers;
 import java.util.ArrayList;
@@ -17,9 +18,6 @@ import java.util.TreeMap;
  * a reason for a warning.
  */
 public final class ChangeCheck {
-    /** Where the user reads how to undo a join with a wrong address. */
-    static final String WAY_BACK = "If an address is wrong, see 'A group has joined with a wrong address' in"
-            + " docs/running.md; no data is lost.";
 
     private ChangeCheck() {}
 
@@ -34,8 +32,7 @@ public final class ChangeCheck {
         return servers.stream()
                 .filter(each -> each.reachable() && !isMember(gid, each))
                 .findFirst()
-                .map(other -> other.address() + " is the server '" + other.server()
-                        + "', which does not belong to group " + gid);
+                .map(other -> Text.format("cluster.server-of-other-group", other.address(), other.server(), gid));
     }
 
     /** Whether {@code server} has replied as a member of the group {@code gid}. */
@@ -50,8 +47,8 @@ public final class ChangeCheck {
                 .flatMap(member -> servers.stream()
                         .filter(each -> !each.reachable() && !member.members().contains(each.address()))
                         .findFirst()
-                        .map(silent -> "nobody answers at " + silent.address() + ", and the servers of group " + gid
-                                + " are " + Addresses.format(member.members())));
+                        .map(silent -> Text.format(
+                                "cluster.not-a-member", silent.address(), gid, Addresses.format(member.members()))));
     }
 
     /** A line for each group that has joined, or must transfer buckets, but does not answer. */
@@ -64,9 +61,11 @@ public final class ChangeCheck {
                     .toList();
             boolean lacksMajority = 2 * silent.size() >= servers.size();
             if (!silent.isEmpty() && (lacksMajority || !before.groups().containsKey(gid))) {
-                warnings.add("nobody answers at " + Addresses.format(silent) + " (group " + gid + "). "
-                        + (lacksMajority ? "Buckets that move to or from this group wait until it runs. " : "")
-                        + WAY_BACK);
+                warnings.add(Text.sentences(
+                                Text.of("cluster.silent-servers", Addresses.format(silent), gid),
+                                lacksMajority ? Text.of("cluster.buckets-wait") : Text.EMPTY,
+                                Text.of("cluster.if-address-is-wrong"))
+                        .toString());
             }
         });
         return warnings;

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,12 +77,12 @@ public record ClusterFile(
         try {
             ClusterFile read = parse(file);
             if (!read.isSingleGroup() && !read.isSharded()) {
-                throw new CannotRunException(file + " does not describe a cluster");
+                throw new CannotRunException(Text.format("cluster.not-a-cluster-file", file));
             }
             return Optional.of(read);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            throw new CannotRunException(file + " cannot be read: " + reason, e);
+            throw new CannotRunException(Text.format("cluster.unreadable", file, reason), e);
         }
     }
 
@@ -101,7 +102,7 @@ public record ClusterFile(
                     case "config" -> config = parseTexts(json);
                     case "groups" -> groups = parseGroups(json);
                     case "buckets" -> buckets = json.getIntValue();
-                    default -> throw new JsonParseException(json, "unknown field " + field);
+                    default -> throw new JsonParseException(json, Text.format("cluster.unknown-field", field));
                 }
             }
         }
@@ -132,7 +133,7 @@ public record ClusterFile(
 
     private static void require(JsonParser json, boolean valid) throws JsonParseException {
         if (!valid) {
-            throw new JsonParseException(json, "the file does not describe a cluster");
+            throw new JsonParseException(json, Text.format("cluster.no-cluster-in-file"));
         }
     }
 

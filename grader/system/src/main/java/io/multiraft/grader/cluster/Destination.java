@@ -7,6 +7,7 @@ import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.node.Address;
@@ -55,7 +56,7 @@ public sealed interface Destination {
 
         @Override
         public Optional<String> findMissing(ByteString key) {
-            return StatusQuery.query(servers).describeMissingLeader("servers");
+            return StatusQuery.query(servers).describeMissingLeader(Text.of("cluster.servers"));
         }
     }
 
@@ -85,7 +86,7 @@ public sealed interface Destination {
         @Override
         public Optional<String> findMissing(ByteString key) {
             return StatusQuery.query(StatusQuery.allMembers(configServers))
-                    .describeMissingLeader("config servers")
+                    .describeMissingLeader(Text.of("cluster.config-servers"))
                     .or(() -> Optional.ofNullable(ShardedStatusQuery.queryConfig(configServers))
                             .flatMap(config -> findMissing(key, config)));
         }
@@ -94,8 +95,9 @@ public sealed interface Destination {
             int bucket = Key2BucketID.of(key, config.buckets().size());
             long gid = config.buckets().get(bucket);
             return gid == Config.UNASSIGNED
-                    ? Optional.of("a group that owns bucket " + bucket + "; see ./lab config query")
-                    : StatusQuery.query(config.groups().get(gid)).describeMissingLeader("servers of group " + gid);
+                    ? Optional.of(Text.format("cluster.missing-owner", bucket))
+                    : StatusQuery.query(config.groups().get(gid))
+                            .describeMissingLeader(Text.of("cluster.servers-of-group", gid));
         }
     }
 }

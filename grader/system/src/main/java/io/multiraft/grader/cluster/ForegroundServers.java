@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster;
 
 import com.google.common.base.Throwables;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.StatusReply;
@@ -74,11 +75,7 @@ public final class ForegroundServers {
      * a message from a peer to become ready.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
-        open(
-                definition,
-                data,
-                routes,
-                "Stop the program that uses the port, or choose another one in --peers or --listen (with ./lab cluster up: --port).");
+        open(definition, data, routes, Text.format("cluster.free-port"));
     }
 
     /** Opens a server; {@code portAdvice} tells the user what to do if its port is in use. */
@@ -89,7 +86,7 @@ public final class ForegroundServers {
             Server server = Server.open(definition, data, routes, listener, notice -> printError(name + ": " + notice));
             servers.add(new RunningServer(definition, data, server));
             if (!server.listenAddress().equals(definition.address())) {
-                printLine("listening: " + name + " at " + server.listenAddress());
+                printLine(Text.format("cluster.listening", name, server.listenAddress()));
             }
         } catch (IOException | DataDirectoryException e) {
             throw new CannotRunException(e.getMessage() + (isPortInUse(e) ? ". " + portAdvice : ""), e);
@@ -141,11 +138,15 @@ public final class ForegroundServers {
     private boolean awaitStart(RunningServer starting, CompletableFuture<StatusReply> start) {
         try {
             StatusReply status = start.join();
-            printLine("ready: " + starting.name() + " at "
-                    + starting.definition().address()
-                    + ", data in " + starting.data() + ", term " + status.getTerm() + ", log " + status.getFirstIndex()
-                    + ".." + status.getLastIndex()
-                    + ", applied " + status.getLastApplied());
+            printLine(Text.format(
+                    "cluster.ready",
+                    starting.name(),
+                    starting.definition().address(),
+                    starting.data(),
+                    status.getTerm(),
+                    status.getFirstIndex(),
+                    status.getLastIndex(),
+                    status.getLastApplied()));
             return true;
         } catch (CompletionException e) {
             starting.server().stopped().join(); // by then the listener has printed the reason
@@ -173,7 +174,7 @@ public final class ForegroundServers {
 
     private void stop() {
         servers.forEach(each -> each.server().stop());
-        servers.forEach(each -> printLine("stopped: " + each.name()));
+        servers.forEach(each -> printLine(Text.format("cluster.stopped", each.name())));
     }
 
     private void printLine(String line) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,18 +24,16 @@ final class GroupProblems {
         }
         for (ServerStatus server : servers) {
             if (!server.reachable()) {
-                problems.add(server.address() + " does not reply. Start it; if it has stopped by itself, its last line"
-                        + " of output says why.");
+                problems.add(Text.format("cluster.server-does-not-reply", server.address()));
             } else if (server.isWaitingForAdmission() && server.problems().isEmpty()) {
-                problems.add("the data directory of " + server.address() + " is empty, so this server does not vote"
-                        + " yet. Start all servers of its group.");
+                problems.add(Text.format("cluster.empty-directory", server.address()));
             }
         }
         if (!hasLeader && !replying.isEmpty()) {
             problems.add(unnamedLeader(servers)
-                    .map(leader -> leader + ".")
-                    .orElse("the group of " + replying.get(0).address() + " has no leader. It needs a majority of"
-                            + " servers that reach each other."));
+                    .map(leader -> Text.verbatim(leader).asSentence().toString())
+                    .orElse(Text.format(
+                            "cluster.group-without-leader", replying.get(0).address())));
         }
         return new ArrayList<>(problems);
     }
@@ -45,9 +44,12 @@ final class GroupProblems {
         return admitted.stream()
                 .filter(server -> !server.cluster().equals(admitted.get(0).cluster()))
                 .findFirst()
-                .map(other -> admitted.get(0).address() + " belongs to cluster "
-                        + admitted.get(0).cluster() + ", but " + other.address() + " belongs to cluster "
-                        + other.cluster() + ". Check the addresses and the data directories.");
+                .map(other -> Text.format(
+                        "cluster.mixed-clusters",
+                        admitted.get(0).address(),
+                        admitted.get(0).cluster(),
+                        other.address(),
+                        other.cluster()));
     }
 
     /** Describes the leader, if a server follows one that the user has not named. */
@@ -58,8 +60,8 @@ final class GroupProblems {
                 .filter(server ->
                         servers.stream().noneMatch(each -> each.address().equals(server.leader())))
                 .findFirst()
-                .map(server -> "the leader " + server.leader() + " is not among the given addresses; name all servers: "
-                        + Addresses.format(server.members()));
+                .map(server ->
+                        Text.format("cluster.leader-not-named", server.leader(), Addresses.format(server.members())));
     }
 
     /**
@@ -78,8 +80,11 @@ final class GroupProblems {
 
     /** The problem of a follower that {@linkplain #isStalled is stalled}. */
     static String describeStall(ServerStatus leader, ServerStatus follower) {
-        return follower.address() + " makes no progress: it has applied the log up to index " + follower.lastApplied()
-                + ", but the leader " + leader.address() + " has committed it up to " + leader.commitIndex()
-                + ". Check that the leader can reach it, and look at its output; restarting the leader may help.";
+        return Text.format(
+                "cluster.no-progress",
+                follower.address(),
+                follower.lastApplied(),
+                leader.address(),
+                leader.commitIndex());
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
@@ -112,8 +113,7 @@ public final class LocalCluster {
 
     private static void requireUnchanged(Path folder, String option, OptionalInt requested, int actual) {
         if (requested.isPresent() && requested.getAsInt() != actual) {
-            throw new CannotRunException("the cluster in " + folder + " was created with " + option + " " + actual
-                    + ", which cannot be changed; choose another folder with --data");
+            throw new CannotRunException(Text.format("cluster.shape-fixed", folder, option, actual));
         }
     }
 
@@ -150,11 +150,10 @@ public final class LocalCluster {
                     .sorted()
                     .findFirst();
             if (unexpected.isPresent()) {
-                throw new CannotRunException(
-                        folder + " is not the data directory of a cluster: it contains " + unexpected.get());
+                throw new CannotRunException(Text.format("cluster.not-a-cluster-folder", folder, unexpected.get()));
             }
         } catch (IOException e) {
-            throw new CannotRunException(folder + " cannot be read: " + e, e);
+            throw new CannotRunException(Text.format("cluster.unreadable", folder, e), e);
         }
     }
 
@@ -214,8 +213,8 @@ public final class LocalCluster {
         boolean isNew = !Files.exists(folder.resolve(ClusterFile.FILE_NAME));
         boolean hasData = !isNew && all.stream().anyMatch(Group::hasData);
         String portAdvice = isNew
-                ? "Stop the program that uses the port, or choose other ports with --port."
-                : "Stop the program that uses the port. Only a new cluster, in another folder, can have another --port.";
+                ? Text.format("cluster.free-port-of-new-cluster")
+                : Text.format("cluster.free-port-of-old-cluster");
         for (Group group : all) {
             if (hasData && !group.hasData()) {
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
@@ -277,11 +276,11 @@ public final class LocalCluster {
 
     /** Servers that are all empty would take themselves for a new group. */
     private void reportLostGroup(Group group, boolean isEssential, ForegroundServers foreground) {
-        String problem = "the data directories "
-                + Addresses.format(
-                        group.directories().stream().map(Path::getFileName).toList())
-                + " in " + folder + " are missing or empty, so these servers are not started. Put the directories"
-                + " back; to begin anew, delete the whole folder.";
+        String problem = Text.format(
+                "cluster.directories-lost",
+                Addresses.format(
+                        group.directories().stream().map(Path::getFileName).toList()),
+                folder);
         if (isEssential) {
             throw new CannotRunException(problem);
         }
@@ -309,7 +308,7 @@ public final class LocalCluster {
             }
             ConfigResult joined = client.execute(ConfigCommands.join(groups));
             if (!(joined instanceof ConfigResult.Changed)) {
-                throw new CannotRunException("the groups could not join: " + joined);
+                throw new CannotRunException(Text.format("cluster.join-failed", joined));
             }
             return queryLatest(client);
         }
@@ -320,6 +319,6 @@ public final class LocalCluster {
         if (result instanceof ConfigResult.Found found) {
             return found.config();
         }
-        throw new CannotRunException("cannot get the configuration from the config servers: " + result);
+        throw new CannotRunException(Text.format("cluster.query-failed", result));
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster;
 
 import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.storage.DiskFullException;
@@ -57,13 +58,13 @@ final class NodeEventPrinter implements HostListener {
 
     private static Optional<String> describe(TraceEvent event) {
         if (event instanceof RaftEvent.BecameLeader leader) {
-            return Optional.of("leads in term " + leader.term());
+            return Optional.of(Text.format("cluster.leads", leader.term()));
         } else if (event instanceof RaftEvent.BecameFollower follower) {
-            return Optional.of("follows in term " + follower.term() + ": " + follower.reason());
+            return Optional.of(Text.format("cluster.follows", follower.term(), follower.reason()));
         } else if (event instanceof RaftEvent.BecameCandidate candidate) {
-            return Optional.of("is a candidate in term " + candidate.term());
+            return Optional.of(Text.format("cluster.is-candidate", candidate.term()));
         } else if (event instanceof RaftEvent.InstalledSnapshot snapshot) {
-            return Optional.of("has installed a snapshot up to index " + snapshot.lastIncludedIndex());
+            return Optional.of(Text.format("cluster.installed-snapshot", snapshot.lastIncludedIndex()));
         }
         return Optional.empty();
     }
@@ -71,20 +72,19 @@ final class NodeEventPrinter implements HostListener {
     @Override
     public void nodeFailed(Address node, String during, Throwable cause) {
         if (cause instanceof TodoException todo) {
-            err.accept(name + " has stopped: " + during + " needs code that is still to be written. Step "
-                    + todo.getMessage());
+            err.accept(Text.format("cluster.needs-unwritten-code", name, during, todo.getMessage()));
             return;
         }
         if (cause instanceof RefusedException) {
-            err.accept(name + " is refused: " + cause.getMessage());
+            err.accept(Text.format("cluster.server-refused", name, cause.getMessage()));
             return;
         }
         Throwable reason = cause.getCause() instanceof DiskFullException full ? full : cause;
         if (reason instanceof WrongNumberOfBucketsException || reason instanceof DiskFullException) {
-            err.accept(name + " has stopped: " + reason.getMessage());
+            err.accept(Text.format("cluster.server-stopped", name, reason.getMessage()));
             return;
         }
-        err.accept(name + " has stopped: " + during + " failed: " + cause
-                + CodeUnderTest.location(List.of(cause.getStackTrace())));
+        err.accept(Text.format(
+                "cluster.server-failed", name, during, cause, CodeUnderTest.place(List.of(cause.getStackTrace()))));
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
@@ -148,10 +149,15 @@ public final class ShardedStatusQuery {
             if (!servers.isEmpty()
                     && StatusQuery.query(servers).servers().stream()
                             .noneMatch(server -> ChangeCheck.isMember(source.gid(), server))) {
-                problems.add("group " + gid + " waits for "
-                        + (buckets.size() == 1 ? "bucket " + buckets.get(0) : buckets.size() + " buckets")
-                        + " from group " + source.gid() + ", which does not answer at " + Addresses.format(servers)
-                        + ". Start its servers, even if it has left. " + ChangeCheck.WAY_BACK);
+                problems.add(Text.format(
+                        "cluster.transfer-waits",
+                        gid,
+                        buckets.size() == 1
+                                ? Text.of("cluster.bucket", buckets.get(0))
+                                : Text.of("cluster.buckets", buckets.size()),
+                        source.gid(),
+                        Addresses.format(servers),
+                        Text.of("cluster.if-address-is-wrong")));
             }
         });
         return new ShardGroupStatus(group.servers().withProblems(problems), group.configVersion(), group.buckets());
@@ -173,10 +179,12 @@ public final class ShardedStatusQuery {
         StatusQuery.GroupStatus examined = StatusQuery.examine(servers);
         Optional<String> wrongAddresses = examined.servers().stream().anyMatch(StatusQuery.ServerStatus::reachable)
                 ? ChangeCheck.findOtherServer(gid, examined.servers())
-                : Optional.of("group " + gid + " does not answer at " + Addresses.format(servers)
-                        + ", so its buckets and their transfers wait. Start its servers");
+                : Optional.of(Text.format("cluster.group-does-not-answer", gid, Addresses.format(servers)));
         StatusQuery.GroupStatus status =
-                examined.withProblems(wrongAddresses.map(text -> text + ". " + ChangeCheck.WAY_BACK).stream()
+                examined.withProblems(wrongAddresses
+                        .map(text ->
+                                Text.format("cluster.wrong-addresses", text, Text.of("cluster.if-address-is-wrong")))
+                        .stream()
                         .toList());
         Optional<String> serverToQuery = Optional.ofNullable(status.leader())
                 .or(() -> status.servers().stream()

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
@@ -152,12 +153,13 @@ public final class StatusQuery {
          *
          * @param name what to call the servers, in the plural
          */
-        public Optional<String> describeMissingLeader(String name) {
+        public Optional<String> describeMissingLeader(Text name) {
             long replying = servers.stream().filter(ServerStatus::reachable).count();
             return leader == null
-                    ? Optional.of("a leader; "
-                            + GroupProblems.unnamedLeader(servers)
-                                    .orElse(replying + " of " + servers.size() + " " + name + " reply"))
+                    ? Optional.of(Text.format(
+                            "cluster.missing-leader",
+                            GroupProblems.unnamedLeader(servers)
+                                    .orElse(Text.format("cluster.replying", replying, servers.size(), name))))
                     : Optional.empty();
         }
     }

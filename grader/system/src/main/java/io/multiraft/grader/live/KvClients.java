@@ -111,8 +111,8 @@ final class KvClients implements AutoCloseable {
                     : e.getCause().getCause();
             recorder.reportViolation(
                     Property.CRASH,
-                    "Client " + number + " has failed: " + cause
-                            + CodeUnderTest.location(List.of(cause.getStackTrace())) + ".");
+                    "Client " + number + " has failed: " + cause + CodeUnderTest.place(List.of(cause.getStackTrace()))
+                            + ".");
         } catch (TimeoutException e) {
             recorder.reportViolation(
                     Property.LIVENESS,

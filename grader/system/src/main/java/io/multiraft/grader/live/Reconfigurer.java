@@ -6,7 +6,6 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.sim.SimRandom;
@@ -229,7 +228,8 @@ final class Reconfigurer implements AutoCloseable {
         counts.merge(kind, 1L, Long::sum);
         counts.merge("migrations", moved > 0 ? 1L : 0L, Long::sum);
         counts.merge("buckets-moved", moved, Long::sum);
-        eventLog.append(description + ": version " + latest.version() + ", " + Quantity.of(moved, "bucket") + " moved");
+        eventLog.append(description + ": version " + latest.version() + ", "
+                + (moved == 1 ? "1 bucket" : moved + " buckets") + " moved");
     }
 
     private void queryLatest() {

@@ -6,8 +6,6 @@ import picocli.CommandLine.Command;
 /** Grades a class and evaluates the results. */
 @Command(
         name = "class",
-        headerHeading = "Example: ./lab class grade lab1 submissions%n%n",
-        description = "Grade all submissions of a class, and evaluate the results.",
         mixinStandardHelpOptions = true,
         subcommands = {
             ClassGradeCommand.class,

@@ -18,31 +18,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Converts the results of a class for a learning platform. */
-@Command(
-        name = "export",
-        headerHeading = "Example: ./lab class export --format gradescope%n%n",
-        description = "Write the result of each submission in the format of a learning platform. Students may see these"
-                + " files: they contain neither the seed nor the names of hidden tests.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassExportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--format",
-            paramLabel = "FORMAT",
-            description = "One of: ${COMPLETION-CANDIDATES}.",
-            required = true)
+    @Option(names = "--format", paramLabel = "FORMAT", required = true)
     private ExportFormat format;
 
     @Mixin
     private ClassOptions options;
 
-    @Option(
-            names = "--to",
-            paramLabel = "DIR",
-            description = "Write the files to DIR/LAB. Default for DIR: exports/FORMAT in the folder with the results.")
+    @Option(names = "--to", paramLabel = "DIR")
     private Path target;
 
     @Override

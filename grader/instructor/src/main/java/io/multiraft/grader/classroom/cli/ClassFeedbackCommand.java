@@ -26,14 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Writes a page for each student. */
-@Command(
-        name = "feedback",
-        headerHeading = "Example: ./lab class feedback%n%n",
-        description =
-                "Write one page for each student, with the points, the deductions, and the first failure of each lab"
-                        + " as a diagram. The pages contain neither the seed nor the names of hidden tests.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "feedback", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassFeedbackCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -44,19 +37,13 @@ final class ClassFeedbackCommand implements Callable<Integer> {
     @Mixin
     private RulesOptions rules;
 
-    @Option(
-            names = "--to",
-            paramLabel = "DIR",
-            description = "Folder for the pages. Default: feedback in the folder with the results.")
+    @Option(names = "--to", paramLabel = "DIR")
     private Path target;
 
-    @Option(names = "--no-diagrams", description = "Leave out the diagrams. For each one, a test has to be run again.")
+    @Option(names = "--no-diagrams")
     private boolean omitsDiagrams;
 
-    @Option(
-            names = "--jobs",
-            paramLabel = "N",
-            description = "Number of diagrams to draw at the same time. Default: the number of processors.")
+    @Option(names = "--jobs", paramLabel = "N")
     private int jobs = Runtime.getRuntime().availableProcessors();
 
     private final Map<String, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();

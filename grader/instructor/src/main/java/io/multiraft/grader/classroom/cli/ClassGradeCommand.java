@@ -44,70 +44,42 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Grades all submissions for a lab. */
-@Command(
-        name = "grade",
-        headerHeading = "Example: ./lab class grade lab1 submissions%n%n",
-        description =
-                "Grade all submissions for a lab. If the command was interrupted, enter it again: submissions that"
-                        + " already have a result are not graded again. The folder with the results remembers the"
-                        + " roster, the seed and the other options.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "grade", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassGradeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "LAB", description = "Lab to grade, for example lab1.")
+    @Parameters(index = "0", paramLabel = "LAB", descriptionKey = "LAB")
     private String lab;
 
-    @Parameters(
-            index = "1",
-            paramLabel = "SUBMISSIONS",
-            description =
-                    "The download of your learning platform, as a folder or an archive. Without a roster, each folder,"
-                            + " archive (zip, tar, tar.gz) or Git repository in it is one submission.")
+    @Parameters(index = "1", paramLabel = "SUBMISSIONS", descriptionKey = "SUBMISSIONS")
     private Path submissions;
 
     @Option(
             names = {"--out", "--results"},
             paramLabel = "DIR",
-            description = "Folder for the results. Default: ${DEFAULT-VALUE}.",
             defaultValue = ClassOptions.DEFAULT_RESULTS)
     private Path resultsPath;
 
     @Mixin
     private RosterOptions rosterOptions;
 
-    @Option(names = "--dry-run", description = "Only show whose each file is. Nothing is graded or stored.")
+    @Option(names = "--dry-run")
     private boolean isDryRun;
 
     @Mixin
     private ClassGradingOptions options;
 
-    @Option(
-            names = "--change-settings",
-            description =
-                    "Allow another seed, --schedules or --isolated than the results have. All submissions are then"
-                            + " graded again, and the old results are kept.")
+    @Option(names = "--change-settings")
     private boolean changesSettings;
 
-    @Option(
-            names = "--part",
-            paramLabel = "I/N",
-            description = "Grade only a part of the submissions, for example 2/4 on the second of four machines.",
-            defaultValue = "1/1")
+    @Option(names = "--part", paramLabel = "I/N", defaultValue = "1/1")
     private String part;
 
-    @Option(
-            names = "--jobs",
-            paramLabel = "N",
-            description = "Number of submissions to grade at the same time. Default: the number of processors.")
+    @Option(names = "--jobs", paramLabel = "N")
     private Integer jobs;
 
-    @Option(
-            names = "--accept-changed-code",
-            negatable = true,
-            description = "Also grade submissions in which given code was changed. The changes have no effect.")
+    @Option(names = "--accept-changed-code", negatable = true)
     private Boolean acceptsChangedCode;
 
     private final Map<Status, Integer> submissionsByStatus = new EnumMap<>(Status.class);

@@ -17,41 +17,22 @@ import picocli.CommandLine.Option;
 final class ClassGradingOptions {
     private static final int MIN_SECRET_BYTES = 16;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed from which the seeds of all runs are derived. Default: 1, which students know.")
+    @Option(names = "--seed", paramLabel = "N", descriptionKey = "seed-of-class")
     private Long seed;
 
-    @Option(
-            names = "--seed-file",
-            paramLabel = "FILE",
-            description =
-                    "File with at least 16 random bytes, from which the seed is derived, so that students cannot guess"
-                            + " it.")
+    @Option(names = "--seed-file", paramLabel = "FILE")
     private Path seedFile;
 
-    @Option(
-            names = "--schedules",
-            paramLabel = "N",
-            description = "Total number of random fault schedules, divided among the tests that use them. Default:"
-                    + " fewer than ./lab grade.")
+    @Option(names = "--schedules", paramLabel = "N", descriptionKey = "schedules-of-class")
     private Integer schedules;
 
-    @Option(
-            names = "--isolated",
-            negatable = true,
-            description = "Whether to run the code in separate processes, like the option --isolated of ./lab grade."
-                    + " Default: yes. --no-isolated takes about half as long, but trusts the code.")
+    @Option(names = "--isolated", negatable = true)
     private Boolean isolated;
 
-    @Option(names = "--require-sandbox", negatable = true, description = "Refuse to grade if bubblewrap does not work.")
+    @Option(names = "--require-sandbox", negatable = true)
     private Boolean requiresSandbox;
 
-    @Option(
-            names = "--time-limit",
-            paramLabel = "MINUTES",
-            description = "A submission that takes longer gets no points. Default: 20.")
+    @Option(names = "--time-limit", paramLabel = "MINUTES")
     private Integer timeLimitMinutes;
 
     /** The chosen options; {@code stored} replaces those that were not chosen, and so does it for a null argument. */

@@ -15,23 +15,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Collects the results of several machines. */
-@Command(
-        name = "merge",
-        headerHeading = "Example: ./lab class merge machine1/results machine2/results%n%n",
-        description =
-                "Copy results that were created on several machines into the folder --results, and list the submissions"
-                        + " without a result. The exit code is 1 if there are any, or if two results of a"
-                        + " submission, or the settings of two folders, differ.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "merge", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassMergeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "DIR",
-            arity = "0..*",
-            description = "Folders to copy from. Without any, only the missing results are listed.")
+    @Parameters(paramLabel = "DIR", arity = "0..*", descriptionKey = "DIR")
     private List<Path> sources = List.of();
 
     @Mixin

@@ -17,11 +17,7 @@ import picocli.CommandLine.Option;
 final class ClassOptions {
     static final String DEFAULT_RESULTS = "results";
 
-    @Option(
-            names = "--results",
-            paramLabel = "DIR",
-            description = "Folder with the results of ./lab class grade. Default: ${DEFAULT-VALUE}.",
-            defaultValue = DEFAULT_RESULTS)
+    @Option(names = "--results", paramLabel = "DIR", defaultValue = DEFAULT_RESULTS)
     private Path folder;
 
     /** The folder with the results. */

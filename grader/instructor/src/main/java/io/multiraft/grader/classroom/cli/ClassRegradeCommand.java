@@ -25,25 +25,18 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Grades one submission again. */
-@Command(
-        name = "regrade",
-        headerHeading = "Example: ./lab class regrade alice --why appeal%n%n",
-        description = "Grade one submission again. Both results are kept, and the new one counts. The options"
-                + " --seed, --schedules and --isolated default to their values in the earlier result, not to the"
-                + " defaults shown below.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "regrade", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassRegradeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "WHO", description = "Student, team or name of the submission, as in ./lab class table.")
+    @Parameters(paramLabel = "WHO", descriptionKey = "WHO")
     private String who;
 
-    @Option(names = "--why", paramLabel = "TEXT", description = "Reason, which the table shows.", required = true)
+    @Option(names = "--why", paramLabel = "TEXT", required = true)
     private String why;
 
-    @Option(names = "--lab", paramLabel = "LAB", description = "Lab to grade. Default: the last one with results.")
+    @Option(names = "--lab", paramLabel = "LAB")
     private String lab;
 
     @Mixin

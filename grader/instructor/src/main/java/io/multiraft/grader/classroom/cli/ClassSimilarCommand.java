@@ -19,27 +19,17 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Lists submissions that share code. */
-@Command(
-        name = "similar",
-        headerHeading = "Example: ./lab class similar lab1%n%n",
-        description = "List the pairs of submissions that share the most code. The code of the skeleton does not"
-                + " count. Names, comments and layout do not matter. This is no verdict: read both submissions.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "similar", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassSimilarCommand implements Callable<Integer> {
     private static final int MAX_PLACES = 3;
 
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "LAB", description = "Lab to compare, for example lab1.")
+    @Parameters(paramLabel = "LAB", descriptionKey = "LAB")
     private String lab;
 
-    @Option(
-            names = "--top",
-            paramLabel = "N",
-            description = "Number of pairs. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "10")
+    @Option(names = "--top", paramLabel = "N", defaultValue = "10")
     private int top;
 
     @Mixin

@@ -21,13 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Shows the grades of a class. */
-@Command(
-        name = "table",
-        headerHeading = "Example: ./lab class table --html class.html%n%n",
-        description =
-                "Show the points of all submissions, and for each step the properties that they violate most often.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "table", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClassTableCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -38,22 +32,16 @@ final class ClassTableCommand implements Callable<Integer> {
     @Mixin
     private RulesOptions rules;
 
-    @Option(names = "--csv", paramLabel = "FILE", description = "Also write the table to FILE as CSV.")
+    @Option(names = "--csv", paramLabel = "FILE")
     private Path csv;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Also write a page with more details to FILE.")
+    @Option(names = "--html", paramLabel = "FILE")
     private Path html;
 
-    @Option(
-            names = "--gradebook",
-            paramLabel = "FILE",
-            description = "Also write the roster with the grades to FILE, as CSV that a learning platform imports.")
+    @Option(names = "--gradebook", paramLabel = "FILE")
     private Path gradebook;
 
-    @Option(
-            names = "--xlsx",
-            paramLabel = "FILE",
-            description = "Also write the roster with the grades to FILE, for Excel.")
+    @Option(names = "--xlsx", paramLabel = "FILE")
     private Path xlsx;
 
     @Override

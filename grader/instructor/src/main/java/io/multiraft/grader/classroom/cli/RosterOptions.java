@@ -21,23 +21,13 @@ import picocli.CommandLine.Option;
 
 /** Who is in the class, and whose a file is. The results folder remembers these options. */
 final class RosterOptions {
-    @Option(
-            names = "--roster",
-            paramLabel = "FILE",
-            description = "Class list as CSV or xlsx. Files are then assigned to its students by id, login or name.")
+    @Option(names = "--roster", paramLabel = "FILE")
     private Path file;
 
-    @Option(
-            names = "--teams",
-            paramLabel = "COLUMN",
-            description = "Column of the roster with the teams, or none. Default: a column such as Team, Group or 小组.")
+    @Option(names = "--teams", paramLabel = "COLUMN")
     private String teams;
 
-    @Option(
-            names = "--assign",
-            paramLabel = "FILE=WHO",
-            description =
-                    "The owner of a file in SUBMISSIONS, or " + Intake.NOBODY + " to leave it out. May be repeated.")
+    @Option(names = "--assign", paramLabel = "FILE=WHO")
     private List<String> assignments = List.of();
 
     /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */

@@ -10,11 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The rules by which points become grades. */
 final class RulesOptions {
-    @Option(
-            names = "--rules",
-            paramLabel = "FILE",
-            description = "TOML file with weights, deadlines, rules for late submissions, and corrections. Default: "
-                    + ResultFolder.RULES + " in the folder with the results, if it exists.")
+    @Option(names = "--rules", paramLabel = "FILE")
     private Path file;
 
     /** The grades of the class in {@code results}. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
@@ -20,6 +20,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.text.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,13 +43,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Packs a student's code for handing in. */
-@Command(
-        name = "submit",
-        headerHeading = "Example: ./lab submit lab1%n%n",
-        description = "Pack your code of a lab and of the earlier labs into one archive, and grade this archive as your"
-                + " instructor will. Then upload it to the platform of your course.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "submit", mixinStandardHelpOptions = true, sortOptions = false)
 public final class SubmitCommand implements Callable<Integer> {
     /** The same code gives the same archive. */
     private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
@@ -56,19 +51,13 @@ public final class SubmitCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(
-            paramLabel = "LAB",
-            arity = "0..1",
-            description = "Lab to hand in, for example lab1. Default: the last one whose first step you have written.")
+    @Parameters(paramLabel = "LAB", arity = "0..1", descriptionKey = "LAB")
     private String lab;
 
-    @Option(names = "--to", paramLabel = "FILE", description = "The archive to write. Default: LAB-submission.zip.")
+    @Option(names = "--to", paramLabel = "FILE")
     private Path target;
 
-    @Option(
-            names = "--schedules",
-            paramLabel = "N",
-            description = "Total number of random fault schedules. Default: as in ./lab class grade.")
+    @Option(names = "--schedules", paramLabel = "N")
     private Long schedules;
 
     private final Path home = LabHome.path();
@@ -76,13 +65,13 @@ public final class SubmitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (schedules != null && schedules < 1) {
-            throw new IllegalArgumentException("--schedules must be positive");
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--schedules"));
         }
         String chosen = lab == null ? lastStartedLab() : lab;
         List<TestCase> tests = ClassOptions.testsOf(chosen);
         Path archive = target == null ? Path.of(chosen + "-submission.zip") : target;
         if (!archive.toString().endsWith(".zip")) {
-            throw new IllegalArgumentException("--to needs the name of a zip file, for example " + chosen + ".zip");
+            throw new IllegalArgumentException(Text.format("feedback.not-a-zip", chosen));
         }
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(chosen).forEach(each -> files.putAll(filesOf(each)));
@@ -92,15 +81,15 @@ public final class SubmitCommand implements Callable<Integer> {
             FileAccess.writeAll(
                     archive.toAbsolutePath().getParent(),
                     Map.of(archive.getFileName().toString(), Files.readAllBytes(packed)));
-            printLine("wrote " + archive + " with " + Quantity.of(code.files().size(), "file") + ":");
+            printLine(
+                    Text.format("feedback.wrote-archive", archive, code.files().size()));
             code.files().keySet().forEach(file -> printLine("  " + file));
             Stream.concat(code.remarks().stream(), code.missingEarlierLab(chosen).stream())
-                    .forEach(remark -> printLine("warning: " + remark));
+                    .forEach(remark -> printLine(Text.format("usage.warning", remark)));
             FileAccess.writeAll(folder.path().resolve("code"), code.files());
             return grade(chosen, tests, folder.path().resolve("code"), archive);
         } catch (RejectedSubmissionException e) {
-            throw new IllegalArgumentException(
-                    "nothing was written, because this could not be graded: " + e.getMessage(), e);
+            throw new IllegalArgumentException(Text.format("feedback.nothing-written", e.getMessage()), e);
         }
     }
 
@@ -115,8 +104,8 @@ public final class SubmitCommand implements Callable<Integer> {
     }
 
     private String lastStartedLab() {
-        return LabStep.ALL.stream()
-                .filter(step -> step.name().endsWith("A"))
+        return LabDescription.ALL.stream()
+                .map(each -> each.steps().get(0))
                 .filter(step -> {
                     Collection<byte[]> files = filesOf(step.lab()).values();
                     Pattern todo = Pattern.compile("TodoException\\(\\s*\"" + step.name());
@@ -128,7 +117,7 @@ public final class SubmitCommand implements Callable<Integer> {
                 })
                 .map(LabStep::lab)
                 .reduce((first, second) -> second)
-                .orElse("lab1");
+                .orElse(LabDescription.ALL.get(0).name());
     }
 
     private static byte[] zip(Map<String, byte[]> files) throws IOException {
@@ -145,7 +134,7 @@ public final class SubmitCommand implements Callable<Integer> {
     }
 
     private int grade(String chosen, List<TestCase> tests, Path code, Path archive) {
-        printLine("grading the archive ...");
+        printLine(Text.format("feedback.grading-archive"));
         LabOptions options = LabOptions.defaults(chosen);
         GradeReport report;
         try {
@@ -158,16 +147,15 @@ public final class SubmitCommand implements Callable<Integer> {
                     .grade(tests, schedules == null ? options.schedules() : schedules, true);
         } catch (ImplementationException e) {
             spec.commandLine().getErr().println(e.getMessage());
-            printLine(archive + " would get no points. Correct the code, and enter ./lab submit again.");
+            printLine(Text.format("feedback.archive-gets-no-points", archive));
             return ExitCode.FAILURE;
         }
         report.notes().forEach(this::printLine);
         for (Step step : report.labs().get(0).steps()) {
             printLine("  " + step.step() + "  " + step.score() + "/" + step.max());
         }
-        printLine(archive + " scores " + report.score() + "/" + report.max() + " in " + chosen
-                + ". Your instructor may use other random faults and further tests.");
-        printLine("Nothing was sent: upload this file to the platform of your course.");
+        printLine(Text.format("feedback.archive-scores", archive, report.score(), report.max(), chosen));
+        printLine(Text.format("feedback.nothing-sent"));
         return report.hasErrors() ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
     }
 

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -205,40 +206,44 @@ final class Attempts {
         if (isRepeated) {
             List<Attempt> withLab =
                     attempts.stream().filter(attempt -> attempt.has(lab)).toList();
-            String others = withLab.stream()
+            List<String> others = withLab.stream()
                     .filter(attempt -> !graded.contains(attempt))
                     .map(Attempt::name)
-                    .collect(Collectors.joining(" or "));
+                    .toList();
             boolean isGuess = !isOrderKnown
                     || withLab.stream()
                                     .map(attempt -> attempt.last().label())
                                     .distinct()
                                     .count()
                             < withLab.size();
-            remarks.add("handed in " + (withLab.size() == 2 ? "twice" : withLab.size() + " times") + ": graded " + name
-                    + (others.isEmpty() ? "" : " and not " + others)
-                    + (isGuess ? " (the download does not say which is newer)" : ""));
+            Text times = withLab.size() == 2 ? Text.of("feedback.twice") : Text.of("feedback.times", withLab.size());
+            Text choice = others.isEmpty()
+                    ? Text.of("feedback.attempt-graded", times, name)
+                    : Text.of("feedback.attempt-preferred", times, name, Text.join("text.join.or", others));
+            remarks.add(isGuess ? Text.format("feedback.order-unknown", choice) : choice.toString());
         }
         graded.stream()
                 .filter(Attempts::hasUnusedFiles)
-                .forEach(attempt ->
-                        remarks.add("graded " + attempt.code().files().size() + " of "
-                                + attempt.uploads().size()
-                                + " Java files: the others are older versions or are not in the package of a lab"));
+                .forEach(attempt -> remarks.add(Text.format(
+                        "feedback.some-files-graded",
+                        attempt.code().files().size(),
+                        attempt.uploads().size())));
         attempts.stream()
                 .filter(Attempt::isUnreadable)
-                .forEach(attempt -> remarks.add(
-                        attempt.name() + " was not graded: " + attempt.failure().getMessage()));
+                .forEach(attempt -> remarks.add(Text.format(
+                        "feedback.attempt-not-graded",
+                        attempt.name(),
+                        attempt.failure().getMessage())));
         Attempt newest = attempts.get(attempts.size() - 1);
         if (!newest.has(lab)
                 && !newest.isUnreadable()
                 && !graded.contains(newest)
                 && !newest.last().name().contains("_assignsubmission_onlinetext")) {
-            remarks.add(newest.name() + " contains no code of " + lab);
+            remarks.add(Text.format("feedback.attempt-without-code", newest.name(), lab));
         }
         graded.stream()
                 .filter(attempt -> !attempt.last().match().isCertain())
-                .forEach(attempt -> remarks.add(attempt.name() + " fits the roster only in part: check whose it is"));
+                .forEach(attempt -> remarks.add(Text.format("feedback.owner-uncertain", attempt.name())));
         return remarks;
     }
 

@@ -9,6 +9,7 @@ import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.text.Text;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -51,24 +52,27 @@ public final class FeedbackPage {
     public static String of(
             GradeTable.Row row, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
         FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
-        String title = "Feedback for " + row.student().map(Student::toString).orElse(row.name());
+        String title = Text.format(
+                "feedback.title", row.student().map(Student::toString).orElse(row.name()));
         page.add("title", title);
         page.add("h1", title);
-        page.add("p", "Total: " + Numbers.text(row.total()) + "%");
+        page.add("p", Text.format("feedback.total", Numbers.text(row.total())));
         row.grades().forEach(page::addLab);
         return page.html.append("</html>\n").toString();
     }
 
     private void addLab(String lab, LabGrade grade) {
-        add("h2", lab + ": " + Numbers.text(grade.points()) + " of " + grade.max() + " points");
+        add("h2", Text.format("feedback.points-of-lab", lab, Numbers.text(grade.points()), grade.max()));
         SubmissionResult result = grade.result();
         if (result != null) {
             add(
                     "p",
-                    "The tests gave " + result.score() + " points"
-                            + (result.arrival() == null
-                                    ? "."
-                                    : " to " + result.arrival().file() + "."));
+                    result.arrival() == null
+                            ? Text.format("feedback.score", result.score())
+                            : Text.format(
+                                    "feedback.score-of-file",
+                                    result.score(),
+                                    result.arrival().file()));
         }
         html.append("<ul>\n");
         grade.remarks().forEach(remark -> add("li", remark));
@@ -76,11 +80,15 @@ public final class FeedbackPage {
         if (result != null) {
             StudentReport report = StudentReport.of(result, hiddenTests);
             report.firstFailure().ifPresent(test -> {
-                add("h3", report.gradable() ? "First failure: " + test.title() : "Why there are no points");
+                add(
+                        "h3",
+                        report.gradable()
+                                ? Text.format("feedback.first-failure", test.title())
+                                : Text.format("feedback.why-no-points"));
                 add("pre", StudentReport.describe(test));
                 diagrams.apply(result)
-                        .ifPresent(diagram -> html.append(
-                                        "<iframe title=\"Diagram of the failure\" sandbox=\"allow-scripts\" srcdoc=\"")
+                        .ifPresent(diagram -> html.append("<iframe title=\"" + escaped(Text.format("feedback.diagram"))
+                                        + "\" sandbox=\"allow-scripts\" srcdoc=\"")
                                 .append(escaped(diagram))
                                 .append("\"></iframe>\n"));
             });
@@ -91,16 +99,18 @@ public final class FeedbackPage {
     }
 
     private void addTests(StudentReport report) {
-        add("h3", "All tests");
+        add("h3", Text.format("feedback.all-tests"));
         report.report().notes().forEach(note -> add("p", note));
-        html.append("<table>\n<tr><th>step<th>test<th>result<th>points\n");
+        html.append("<table>\n<tr><th>")
+                .append(escaped(Text.format("feedback.columns")).replace(",", "<th>"))
+                .append('\n');
         for (GradeReport.Step step : report.steps()) {
             for (GradeReport.Test test : step.tests()) {
                 html.append("<tr class=\"").append(test.status().label()).append("\">");
                 Stream.of(
                                 step.step(),
                                 test.title(),
-                                test.status().label().replace('-', ' '),
+                                Text.format("feedback.test-" + test.status().label()),
                                 test.earned() + "/" + test.points())
                         .forEach(cell -> add("td", cell));
             }

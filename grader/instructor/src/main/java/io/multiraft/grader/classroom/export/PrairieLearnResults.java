@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 
 /**
@@ -36,7 +37,7 @@ record PrairieLearnResults(
         if (!report.gradable()) {
             String reason = report.steps().get(0).tests().get(0).failure().message();
             return Json.toIndentedText(new PrairieLearnResults(
-                            false, null, "The submission was not graded.", List.of(reason), null))
+                            false, null, Text.format("feedback.not-graded"), List.of(reason), null))
                     + "\n";
         }
         List<Test> tests = report.steps().stream()
@@ -45,7 +46,7 @@ record PrairieLearnResults(
         return Json.toIndentedText(new PrairieLearnResults(
                         true,
                         grades.max() == 0 ? 0 : (double) grades.score() / grades.max(),
-                        grades.score() + " of " + grades.max() + " points",
+                        Text.format("feedback.points", grades.score(), grades.max()),
                         null,
                         tests))
                 + "\n";

@@ -5,6 +5,7 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,11 +34,14 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
             return new StudentReport(
                     result.submission(), true, new Filter(hiddenTests).withoutSecrets(result.report()));
         }
-        String reason = result.status() == Status.ERROR
-                ? "The grader has failed. This is not your fault; please tell your instructor."
-                : result.reason();
-        GradeReport.Test test =
-                test("submission", "the submission can be graded", 0, result.max(), GradeReport.Status.FAILED, reason);
+        String reason = result.status() == Status.ERROR ? Text.format("feedback.grader-failed") : result.reason();
+        GradeReport.Test test = test(
+                "submission",
+                Text.format("feedback.can-be-graded"),
+                0,
+                result.max(),
+                GradeReport.Status.FAILED,
+                reason);
         GradeReport.Step step =
                 new GradeReport.Step(result.lab(), 0, result.max(), GradeReport.Status.FAILED, List.of(test));
         GradeReport.Lab lab = new GradeReport.Lab(result.lab(), 0, result.max(), Map.of(), List.of(step));
@@ -94,10 +98,10 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
             lines.addAll(failure.story());
         }
         if (failure.hint() != null) {
-            lines.add("Hint: " + failure.hint());
+            lines.add(Text.format("feedback.hint", failure.hint()));
         }
         if (failure.handout() != null) {
-            lines.add("Handout: " + failure.handout());
+            lines.add(Text.format("feedback.handout", failure.handout()));
         }
         return String.join("\n", lines);
     }
@@ -134,11 +138,11 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
             boolean passed = hidden.stream().allMatch(test -> test.status() == GradeReport.Status.PASSED);
             return test(
                     HIDDEN_TESTS_NAME,
-                    "hidden tests",
+                    Text.format("feedback.hidden-tests"),
                     earned,
                     points,
                     passed ? GradeReport.Status.PASSED : GradeReport.Status.FAILED,
-                    passed ? null : "At least one hidden test of this step has not passed.");
+                    passed ? null : Text.format("feedback.hidden-test-failed"));
         }
 
         private GradeReport.Test withoutSecrets(GradeReport.Test test) {

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.submission;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -100,7 +101,7 @@ final class ArchiveProcess {
         } catch (IOException e) {
             process.destroyForcibly();
             ArchiveReader.checkDeadline(deadlineNanos);
-            throw new IOException("the process that reads the archive has ended", e);
+            throw new IOException(Text.format("feedback.reader-ended"), e);
         } finally {
             timeout.cancel(false);
         }
@@ -147,7 +148,7 @@ final class ArchiveProcess {
             ArchiveReader.read(archive, sources);
         } catch (OutOfMemoryError e) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "reading the archive needs more than " + MAX_HEAP_MB + " MB of memory");
+                    Reason.UNREADABLE, Text.format("feedback.too-much-memory", MAX_HEAP_MB));
         }
         return sources;
     }

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.submission;
 import com.google.common.io.ByteStreams;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -89,9 +90,7 @@ final class ArchiveReader {
             Optional<String> format = unsupportedFormat(file);
             if (format.isPresent()) {
                 throw new RejectedSubmissionException(
-                        Reason.UNREADABLE,
-                        name + " is no archive of a supported format, but " + format.get()
-                                + "; use zip, tar or tar.gz");
+                        Reason.UNREADABLE, Text.format("feedback.other-format", name, format.get()));
             } else if (startsWithZipMagic(file)) {
                 readZip(archive, folder, depth);
             } else {
@@ -101,11 +100,9 @@ final class ArchiveReader {
             // libraries throw many exceptions for archives that were damaged on purpose
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
-                    "the archive " + name
-                            + (String.valueOf(e.getMessage()).contains("encrypted")
-                                    ? " is protected by a password"
-                                    : " is damaged, or it unpacks to more than " + MAX_UNPACKED_BYTES / 1_000_000
-                                            + " MB"));
+                    String.valueOf(e.getMessage()).contains("encrypted")
+                            ? Text.format("feedback.archive-encrypted", name)
+                            : Text.format("feedback.archive-damaged", name, MAX_UNPACKED_BYTES / 1_000_000));
         }
     }
 
@@ -127,14 +124,12 @@ final class ArchiveReader {
             sources.add(path, content);
         } else if (++innerArchives > MAX_INNER_ARCHIVES) {
             if (innerArchives == MAX_INNER_ARCHIVES + 1) {
-                sources.addProblem("only the first " + MAX_INNER_ARCHIVES + " archives within an archive are opened");
+                sources.addProblem(Text.format("feedback.too-many-inner-archives", MAX_INNER_ARCHIVES));
             }
         } else if (depth == MAX_DEPTH) {
-            sources.addProblem("the archive " + path + " is not opened, because it lies within more than " + MAX_DEPTH
-                    + " other archives");
+            sources.addProblem(Text.format("feedback.archive-too-deep", path, MAX_DEPTH));
         } else if (size > MAX_INNER_BYTES - innerBytes || !readInner(path, content, depth + 1)) {
-            sources.addProblem("the archive " + path + " is not opened, because the archives within an archive may have"
-                    + " at most " + MAX_INNER_BYTES / 1_000_000 + " MB");
+            sources.addProblem(Text.format("feedback.inner-archives-too-large", path, MAX_INNER_BYTES / 1_000_000));
         }
     }
 
@@ -192,7 +187,7 @@ final class ArchiveReader {
     /** Adds the source files in the tar archive {@code stream}, which may be compressed, to {@code sources}. */
     static void readTar(InputStream stream, SourceFiles sources, long deadlineNanos)
             throws IOException, RejectedSubmissionException {
-        new ArchiveReader(sources, deadlineNanos).readTar(stream, "the file", "", 0);
+        new ArchiveReader(sources, deadlineNanos).readTar(stream, Text.format("feedback.the-file"), "", 0);
     }
 
     private void readTar(InputStream stream, String name, String folder, int depth)
@@ -200,19 +195,18 @@ final class ArchiveReader {
         LimitedInputStream limited = new LimitedInputStream(decompressed(stream));
         InputStream unpacked = new BufferedInputStream(limited);
         if (!isTar(unpacked)) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, name + " is no archive of a supported format; use zip, tar or tar.gz");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.no-archive", name));
         }
         TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, "UTF-8"); // the caller closes the stream
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             checkLimits(++entries, deadlineNanos);
             if (entry.isSparse()) { // its holes would bypass the limit on unpacked bytes
                 throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, "the archive contains the sparse file " + entry.getName());
+                        Reason.UNREADABLE, Text.format("feedback.sparse-file", entry.getName()));
             }
             unpackedTarBytes += Math.min(entry.getSize(), MAX_UNPACKED_BYTES + 1);
             if (unpackedTarBytes > MAX_UNPACKED_BYTES) {
-                throw new IOException("too large");
+                throw new IOException(); // too large; the caller explains it
             }
             limited.allow(MAX_UNPACKED_BYTES);
             if (entry.isFile() && !entry.isLink() && !entry.isSymbolicLink()) {
@@ -245,7 +239,7 @@ final class ArchiveReader {
     private static void checkLimits(int entries, long deadlineNanos) throws RejectedSubmissionException {
         if (entries > MAX_ENTRIES) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the archive contains more than " + MAX_ENTRIES + " files and folders");
+                    Reason.UNREADABLE, Text.format("feedback.too-many-entries", MAX_ENTRIES));
         }
         checkDeadline(deadlineNanos);
     }
@@ -253,7 +247,7 @@ final class ArchiveReader {
     /** Rejects the archive if {@code deadlineNanos} has passed. */
     static void checkDeadline(long deadlineNanos) throws RejectedSubmissionException {
         if (System.nanoTime() - deadlineNanos > 0) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, "reading the archive takes too long");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.reading-too-slow"));
         }
     }
 
@@ -285,7 +279,7 @@ final class ArchiveReader {
         private int counted(int result, int bytes) throws IOException {
             position += Math.max(0, bytes);
             if (position > limit) {
-                throw new IOException("more than " + limit + " bytes");
+                throw new IOException(); // the caller explains it
             }
             return result;
         }

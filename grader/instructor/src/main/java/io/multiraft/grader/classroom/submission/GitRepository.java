@@ -5,6 +5,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,9 +83,7 @@ final class GitRepository {
                 MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
             }
         } catch (IOException | UncheckedIOException e) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    "the last commit of the Git repository cannot be read; it is damaged or empty, or Git is not installed");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unreadable-commit"));
         }
     }
 
@@ -92,10 +91,7 @@ final class GitRepository {
         try (Stream<Path> files = Files.walk(repository)) {
             if (files.anyMatch(GitRepository::isLinkOrSpecialFile)
                     || Files.exists(repository.resolve("objects/info/alternates"))) {
-                throw new RejectedSubmissionException(
-                        Reason.UNREADABLE,
-                        "the Git repository contains special files or refers to files outside of it;"
-                                + " create a complete copy with git clone --bare");
+                throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.incomplete-repository"));
             }
         }
     }
@@ -112,9 +108,7 @@ final class GitRepository {
                 bytes += Math.min(Files.size(file), MAX_REF_BYTES + 1); // the size of a sparse file could overflow
                 if (bytes > MAX_REF_BYTES) {
                     throw new RejectedSubmissionException(
-                            Reason.UNREADABLE,
-                            "the list of branches and tags of the Git repository is larger than "
-                                    + MAX_REF_BYTES / 1_000_000 + " MB");
+                            Reason.UNREADABLE, Text.format("feedback.too-many-branches", MAX_REF_BYTES / 1_000_000));
                 }
                 Path copy = target.resolve(repository.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
@@ -164,13 +158,13 @@ final class GitRepository {
         try (InputStream archive = new BufferedInputStream(git.getInputStream())) {
             archive.mark(1);
             if (archive.read() < 0) {
-                throw new IOException("there is no commit");
+                throw new IOException(); // there is no commit
             }
             archive.reset();
             ArchiveReader.readTar(archive, sources, System.nanoTime() + timeLimit.toNanos());
             archive.transferTo(OutputStream.nullOutputStream());
             if (git.onExit().join().exitValue() != 0) {
-                throw new IOException("Git has failed or reached a limit, so files may be missing");
+                throw new IOException(); // Git has failed or reached a limit, so files may be missing
             }
         } finally {
             git.destroyForcibly();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,6 +41,6 @@ public record HandIn(List<String> names, Arrival arrival, StudentCode code, Thro
     public String problem() {
         return failure instanceof RejectedSubmissionException
                 ? failure.getMessage()
-                : "reading the submission failed: " + failure;
+                : Text.format("feedback.reading-failed", failure);
     }
 }

@@ -5,6 +5,7 @@ import io.multiraft.grader.classroom.submission.PackageFinder.Declaration;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
+import io.multiraft.grader.text.Text;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,7 @@ final class LooseFiles {
         for (Path file : files) {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, file.getFileName() + " is a symbolic link or a special file");
+                        Reason.UNREADABLE, Text.format("feedback.link-or-special-file", file.getFileName()));
             }
             try (InputStream stream = Files.newInputStream(file)) {
                 byte[] content = stream.readNBytes(SourceFiles.MAX_FILE_BYTES + 1);

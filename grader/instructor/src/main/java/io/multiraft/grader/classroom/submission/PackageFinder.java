@@ -9,6 +9,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,7 +92,7 @@ final class PackageFinder {
         files.keySet().stream()
                 .filter(path -> !selected.contains(path) && !SolutionFiles.isLeftover(path))
                 .limit(3)
-                .forEach(path -> remarks.add("the copy " + path + " was not used"));
+                .forEach(path -> remarks.add(Text.format("feedback.copy-not-used", path)));
         files.keySet().retainAll(selected);
         return files;
     }
@@ -109,15 +110,13 @@ final class PackageFinder {
         String chosen = left.get(0);
         if (left.stream().anyMatch(folder -> !texts.get(folder).equals(texts.get(chosen)))) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    "the submission contains the package io.multiraft." + lab + " more than once: in "
-                            + String.join(" and ", left) + "; hand in only one of them");
+                    Reason.UNREADABLE, Text.format("feedback.package-twice", lab, Text.join("text.join.and", left)));
         }
         folders.stream()
                 .filter(folder -> !texts.get(folder).equals(texts.get(chosen)))
                 .limit(3)
-                .forEach(folder -> remarks.add("the copy of " + lab + " in " + describe(folder, lab)
-                        + " was not used, but the one in " + describe(chosen, lab)));
+                .forEach(folder -> remarks.add(
+                        Text.format("feedback.other-copy-used", lab, describe(folder, lab), describe(chosen, lab))));
         return chosen;
     }
 
@@ -135,7 +134,9 @@ final class PackageFinder {
 
     private static String describe(String folder, String lab) {
         String root = rootOf(folder, lab);
-        return root.isEmpty() ? (folder.isEmpty() ? "the top folder" : "its usual place") : root;
+        return root.isEmpty()
+                ? (folder.isEmpty() ? Text.format("feedback.top-folder") : Text.format("feedback.usual-place"))
+                : root;
     }
 
     private static Map<String, String> texts(Map<String, byte[]> files) {

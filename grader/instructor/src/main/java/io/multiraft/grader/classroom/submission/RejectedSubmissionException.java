@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import io.multiraft.grader.text.Text;
+
 /** A submission cannot be graded. The message is one line for the student, without paths of this machine. */
 public final class RejectedSubmissionException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -26,14 +28,12 @@ public final class RejectedSubmissionException extends Exception {
 
     /** The rejection of a submission without source files. */
     public static RejectedSubmissionException empty() {
-        return new RejectedSubmissionException(Reason.EMPTY, "the submission contains no Java files");
+        return new RejectedSubmissionException(Reason.EMPTY, Text.format("feedback.no-java-files"));
     }
 
     /** The rejection of a submission without code of {@code lab}. */
     public static RejectedSubmissionException without(String lab) {
-        return new RejectedSubmissionException(
-                Reason.MISSING_FILES,
-                "the submission contains no file of the package io.multiraft." + lab + ", in which you write " + lab);
+        return new RejectedSubmissionException(Reason.MISSING_FILES, Text.format("feedback.package-missing", lab));
     }
 
     /** Why the submission cannot be graded. */

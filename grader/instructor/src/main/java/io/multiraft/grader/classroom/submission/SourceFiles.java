@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -51,13 +52,12 @@ final class SourceFiles {
             return;
         }
         if (segments.contains("..")) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "a path in an archive must not contain \"..\": " + path);
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.path-leaves-archive", path));
         } else if (path.indexOf('\0') >= 0) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, "the archive contains a path that is not valid: " + path.replace('\0', '?'));
+                    Reason.UNREADABLE, Text.format("feedback.invalid-path", path.replace('\0', '?')));
         } else if (path.length() > MAX_PATH_LENGTH) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, "the path of a source file is too long: " + path);
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.path-too-long", path));
         }
         byte[] bytes = content.readNBytes(MAX_FILE_BYTES + 1);
         if (bytes.length > MAX_FILE_BYTES
@@ -65,8 +65,11 @@ final class SourceFiles {
                 || contents.size() == MAX_FILES) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
-                    "there is too much source code: at most " + MAX_FILES + " files, " + MAX_FILE_BYTES / 1_000_000
-                            + " MB in one file and " + MAX_TOTAL_BYTES / 1_000_000 + " MB in total are allowed");
+                    Text.format(
+                            "feedback.too-much-code",
+                            MAX_FILES,
+                            MAX_FILE_BYTES / 1_000_000,
+                            MAX_TOTAL_BYTES / 1_000_000));
         }
         totalBytes += bytes.length;
         contents.put(String.join("/", segments), bytes);

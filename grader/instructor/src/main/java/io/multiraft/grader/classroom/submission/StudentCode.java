@@ -4,9 +4,12 @@ package io.multiraft.grader.classroom.submission;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,7 +54,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             // a submission that was damaged on purpose must not end the grading of the others
-            throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission cannot be read: " + e);
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unreadable", e));
         }
     }
 
@@ -84,9 +87,8 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
 
     /** {@code lab} and the labs before it. */
     public static List<String> labsUpTo(String lab) {
-        return Stream.of(Layer.values())
-                .map(Layer::lab)
-                .distinct()
+        return LabDescription.ALL.stream()
+                .map(LabDescription::name)
                 .filter(each -> each.compareTo(lab) <= 0)
                 .toList();
     }
@@ -111,9 +113,20 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
 
     /** A remark about points that cannot be earned in {@code lab}, because an earlier lab is missing. */
     public Optional<String> missingEarlierLab(String lab) {
-        return lab.equals("lab2") && !has("lab1")
-                ? Optional.of("step 2D needs lab 1, which is not in the submission")
-                : Optional.empty();
+        return LabDescription.named(lab).steps().stream()
+                .filter(step -> !step.optional())
+                .flatMap(step -> step
+                        .extendsLayer()
+                        .map(Layer::lab)
+                        .filter(earlier -> !has(earlier))
+                        .map(earlier -> describeMissing(step, earlier))
+                        .stream())
+                .findFirst();
+    }
+
+    /** Says that {@code step} cannot be graded without the lab {@code earlier}. */
+    public static String describeMissing(LabStep step, String earlier) {
+        return Text.format("feedback.earlier-lab-missing", step.name(), earlier.substring("lab".length()));
     }
 
     /** Checks the size before the code is stored, so that no later command has to process a larger package. */
@@ -126,8 +139,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         if (bytes > SourceTree.MAX_BYTES) {
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
-                    "there is too much source code: at most " + (SourceTree.MAX_BYTES >> 20)
-                            + " MB are allowed in the package io.multiraft." + layer.lab());
+                    Text.format("feedback.package-too-large", SourceTree.MAX_BYTES >> 20, layer.lab()));
         }
     }
 
@@ -147,8 +159,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             boolean isAlsoFolder = !code.subMap(path + "/", path + "0").isEmpty();
             if (isTooLong || isAlsoFolder) {
                 throw new RejectedSubmissionException(
-                        Reason.UNREADABLE,
-                        "the path of a source file is too long, or is also that of a folder: " + path);
+                        Reason.UNREADABLE, Text.format("feedback.invalid-source-path", path));
             }
         }
     }

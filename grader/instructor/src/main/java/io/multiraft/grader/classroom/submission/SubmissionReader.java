@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,13 +31,13 @@ final class SubmissionReader {
     static SourceFiles read(Path path) throws RejectedSubmissionException {
         SourceFiles sources = new SourceFiles();
         if (Files.isSymbolicLink(path)) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a symbolic link");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.symbolic-link"));
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
         } else if (Files.isRegularFile(path)) {
             ArchiveProcess.read(requireValidEncoding(path), "", sources);
         } else { // reading a named pipe would block forever
-            throw new RejectedSubmissionException(Reason.UNREADABLE, "the submission is a special file");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.special-file"));
         }
         if (sources.isEmpty() && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(
@@ -60,9 +61,10 @@ final class SubmissionReader {
             // for example, a path is too long for the operating system; e.getMessage() contains paths of this machine
             throw new RejectedSubmissionException(
                     Reason.UNREADABLE,
-                    "a file or folder of the submission cannot be opened: "
-                            + Objects.requireNonNullElse(
-                                    e.getReason(), e.getClass().getSimpleName()));
+                    Text.format(
+                            "feedback.cannot-open",
+                            Objects.requireNonNullElse(
+                                    e.getReason(), e.getClass().getSimpleName())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -81,7 +83,7 @@ final class SubmissionReader {
                 .sorted()
                 .toList();
         if (archives.size() > ArchiveReader.MAX_INNER_ARCHIVES) {
-            sources.addProblem("archives are not opened if a folder has more than " + ArchiveReader.MAX_INNER_ARCHIVES);
+            sources.addProblem(Text.format("feedback.too-many-archives-in-folder", ArchiveReader.MAX_INNER_ARCHIVES));
             return;
         }
         for (Path archive : archives) {
@@ -100,9 +102,7 @@ final class SubmissionReader {
      */
     private static Path requireValidEncoding(Path path) throws RejectedSubmissionException {
         if (path.toString().contains(REPLACEMENT_CHARACTER)) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    "the name of an archive or folder has an unknown encoding; use only ASCII characters in it");
+            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unknown-encoding-of-name"));
         }
         return path;
     }

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -108,15 +109,22 @@ final class GradeCalculation {
     private LabGrade graded(SubmissionResult result, String key) {
         LabGrade grade = LabGrade.of(result);
         if (members.isStranger(key)) {
-            return grade.with(grade.points(), "not in the roster");
+            return grade.with(grade.points(), Text.format("feedback.not-in-roster"));
         }
-        return result.submission().equals(key) ? grade : grade.with(grade.points(), "graded as " + result.submission());
+        return result.submission().equals(key)
+                ? grade
+                : grade.with(grade.points(), Text.format("feedback.graded-as", result.submission()));
     }
 
     private LabGrade withoutResult(String key, String lab, long max) {
         return members.submission(key, lab).isPresent()
-                ? LabGrade.withoutResult("not graded yet", max, false)
-                : LabGrade.withoutResult(roster.isPresent() ? "nothing handed in" : "not handed in", max, true);
+                ? LabGrade.withoutResult(Text.format("feedback.not-graded-yet"), max, false)
+                : LabGrade.withoutResult(
+                        roster.isPresent()
+                                ? Text.format("feedback.nothing-handed-in")
+                                : Text.format("feedback.not-handed-in"),
+                        max,
+                        true);
     }
 
     private Map<String, List<Correction>> corrections(String lab) {

@@ -6,6 +6,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,12 +37,12 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
                             : ""));
         }
         if (result.regradeReason() != null) {
-            remarks.add("graded again: " + result.regradeReason());
+            remarks.add(Text.format("feedback.graded-again", result.regradeReason()));
         }
         Arrival arrival = result.arrival();
         if (arrival != null) {
             if (arrival.team() != null) {
-                remarks.add("handed in as a team (" + arrival.team() + ")");
+                remarks.add(Text.format("feedback.team", arrival.team()));
             }
             remarks.addAll(arrival.remarks());
             if (remarks.stream().noneMatch(remark -> remark.contains("2D needs")) && isHeldBackByRaft(result)) {
@@ -71,14 +72,16 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
             return grade;
         }
         double percent = rule.percent(delay.days(), freeDaysUsed);
+        String days = Numbers.exact(delay.days());
+        Text late = delay.days() == 1 ? Text.of("feedback.one-day-late") : Text.of("feedback.days-late", days);
+        if (freeDaysUsed > 0) {
+            late = Text.of("feedback.free-days", late, Numbers.exact(freeDaysUsed));
+        }
         return grade.with(
                 points * (1 - percent / 100),
-                Numbers.exact(delay.days())
-                        + (delay.days() == 1 ? " day late" : " days late")
-                        + (freeDaysUsed > 0 ? " (" + Numbers.exact(freeDaysUsed) + " free)" : "")
-                        + (rule.isSet()
-                                ? ": -" + Numbers.text(percent) + "%"
-                                : ": no rule for late submissions is set"));
+                rule.isSet()
+                        ? Text.format("feedback.late-deduction", late, Numbers.text(percent))
+                        : Text.format("feedback.no-late-rule", late));
     }
 
     /** Adds or subtracts the points of {@code corrections}. */

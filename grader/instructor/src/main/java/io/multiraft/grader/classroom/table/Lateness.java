@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.table;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
+import io.multiraft.grader.text.Text;
 import java.time.LocalDateTime;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
@@ -106,7 +107,7 @@ final class Lateness {
             } else if (usual != null) {
                 withoutTime.add(key);
             }
-            return new Delay(0, isMarked ? "late, as marked by the platform" : "");
+            return new Delay(0, isMarked ? Text.format("feedback.marked-late") : "");
         } else if (extension == null) {
             return new Delay(days(arrival, deadline), "");
         } else if (usual != null && deadline.isBefore(usual)) {
@@ -117,11 +118,12 @@ final class Lateness {
         }
         return new Delay(
                 days(arrival, deadline),
-                "extension until "
-                        + deadline.toLocalDateTime()
+                Text.format(
+                        "feedback.extension",
+                        deadline.toLocalDateTime()
                                 .truncatedTo(ChronoUnit.MINUTES)
                                 .toString()
-                                .replace('T', ' '));
+                                .replace('T', ' ')));
     }
 
     private static ZonedDateTime extended(ZonedDateTime usual, Extension extension) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
-import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Names;
@@ -227,8 +227,12 @@ final class RulesFile {
     }
 
     private String lab(Value where, String lab) {
-        if (LabStep.ALL.stream().noneMatch(step -> step.lab().equals(lab))) {
-            throw mistake(where, "there is no lab " + lab + "; the labs are lab1 to lab4");
+        if (LabDescription.find(lab).isEmpty()) {
+            List<LabDescription> labs = LabDescription.ALL;
+            throw mistake(
+                    where,
+                    "there is no lab " + lab + "; the labs are " + labs.get(0).name() + " to "
+                            + labs.get(labs.size() - 1).name());
         }
         return lab;
     }

@@ -8,6 +8,7 @@ import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.io.PrintWriter;
 import java.util.List;
@@ -24,15 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Shows the status of all servers of a cluster. */
-@Command(
-        name = "status",
-        headerHeading = "Example: ./lab cluster status" + ClusterCommand.NEEDS_CLUSTER,
-        description =
-                "Show role, term, log and storage of each server of a running cluster; for a sharded cluster, also"
-                        + " the buckets of each group and their transfers. Says what is wrong and what to do; the"
-                        + " exit code is 0 if nothing is wrong, otherwise 1.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "status", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClusterStatusCommand implements Callable<Integer> {
     private static final int POLL_INTERVAL_MILLIS = 200;
 
@@ -42,14 +35,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Mixin
     private DestinationOptions destinationOptions;
 
-    @Option(names = "--json", description = "Print the status as JSON.")
+    @Option(names = "--json")
     private boolean json;
 
-    @Option(
-            names = "--wait",
-            paramLabel = "SECONDS",
-            description = "Wait up to SECONDS until all servers reply, every group has a leader and no bucket is being"
-                    + " transferred or deleted. The exit code is 1 if this does not happen in time.")
+    @Option(names = "--wait", paramLabel = "SECONDS")
     private int waitSeconds;
 
     private PrintWriter out;
@@ -57,7 +46,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (waitSeconds < 0) {
-            throw new IllegalArgumentException("--wait must not be negative");
+            throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
         }
         out = spec.commandLine().getOut();
         Destination target = destinationOptions.destination();
@@ -112,7 +101,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
         cluster.groups().forEach((gid, group) -> print(group.servers()));
         out.println();
         if (cluster.config() == null) {
-            out.println("the configuration is unknown, because no config server returned it");
+            out.println(Text.format("cluster.configuration-unknown"));
         } else {
             out.println(ConfigTable.format(cluster.config()));
             cluster.groups().forEach((gid, group) -> print(gid, group));
@@ -121,11 +110,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
     }
 
     private void printProblems(List<String> problems) {
-        problems.forEach(problem -> out.println("problem: " + problem));
+        problems.forEach(problem -> out.println(Text.format("cluster.problem", problem)));
     }
 
     private void printHeader() {
-        line("server", "address", "role", "term", "commit", "applied", "log", "disk", "memory", "process");
+        line((Object[]) Text.format("cluster.status-columns").split(",", -1));
     }
 
     private void print(StatusQuery.GroupStatus group) {
@@ -134,7 +123,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 line(
                         each.server(),
                         each.address(),
-                        each.isWaitingForAdmission() ? "empty" : each.role(),
+                        each.isWaitingForAdmission() ? Text.format("cluster.empty") : each.role(),
                         each.term(),
                         each.commitIndex(),
                         each.lastApplied(),
@@ -143,38 +132,42 @@ final class ClusterStatusCommand implements Callable<Integer> {
                         megabytes(each.memoryBytes()),
                         each.processId());
             } else {
-                line("?", each.address(), "no reply", "", "", "", "", "", "", "");
+                line("?", each.address(), Text.format("cluster.no-reply"), "", "", "", "", "", "", "");
             }
         }
-        out.println(group.leader() == null ? "no leader" : "leader: " + group.leader());
+        out.println(
+                group.leader() == null
+                        ? Text.format("cluster.no-leader")
+                        : Text.format("cluster.leader", group.leader()));
     }
 
     /** Prints how many buckets a group serves, and which ones are being transferred or deleted. */
     private void print(long gid, ShardGroupStatus group) {
         if (group.configVersion() == null) {
-            out.println("group " + gid + ": no reply");
+            out.println(Text.format("cluster.no-reply-of-group", gid));
             return;
         }
         List<BucketInfo> serving = group.buckets().stream()
                 .filter(bucket -> bucket.status().equals("serving"))
                 .toList();
-        out.println(String.format(
-                Locale.ROOT,
-                "group %d: at version %d, serves %d buckets with %,d keys, %s",
+        out.println(Text.format(
+                "cluster.group-status",
                 gid,
                 group.configVersion(),
                 serving.size(),
-                serving.stream().mapToLong(BucketInfo::records).sum(),
+                String.format(
+                        Locale.ROOT,
+                        "%,d",
+                        serving.stream().mapToLong(BucketInfo::records).sum()),
                 megabytes(serving.stream().mapToLong(BucketInfo::bytes).sum())));
         group.buckets().stream()
                 .filter(bucket -> !bucket.status().equals("serving"))
-                .forEach(bucket -> out.println(String.format(
-                        Locale.ROOT,
-                        "  bucket %d: %s since version %d, %,d keys, %s%s",
+                .forEach(bucket -> out.println(Text.format(
+                        "cluster.bucket-status",
                         bucket.bucket(),
                         bucket.status().toUpperCase(Locale.ROOT),
                         bucket.version(),
-                        bucket.records(),
+                        String.format(Locale.ROOT, "%,d", bucket.records()),
                         megabytes(bucket.bytes()),
                         bucket.note() == null ? "" : ": " + bucket.note())));
     }

@@ -8,6 +8,7 @@ import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -22,15 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Starts all servers of a cluster in this process. */
-@Command(
-        name = "up",
-        headerHeading = "Example: ./lab cluster up%n%n",
-        description =
-                "Start a cluster in one process and run it until Ctrl-C. It has three config servers and two groups of"
-                        + " three servers; with --groups 0, it is a single group of lab 2. The next start continues"
-                        + " with the same data.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+@Command(name = "up", mixinStandardHelpOptions = true, sortOptions = false)
 final class ClusterUpCommand implements Callable<Integer> {
     private static final int DEFAULT_PORT = 6081;
     private static final int MAX_GROUPS = 100;
@@ -42,48 +35,25 @@ final class ClusterUpCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--groups",
-            paramLabel = "N",
-            description =
-                    "Number of groups, at most " + MAX_GROUPS + ". 0 starts a single group of lab 2 without config"
-                            + " servers. Default: 2, or as in the last start.")
+    @Option(names = "--groups", paramLabel = "N")
     private Integer groups;
 
-    @Option(
-            names = "--replicas",
-            paramLabel = "N",
-            description =
-                    "Number of servers in each group, 1 to " + MAX_REPLICAS + ". Default: 3, or as in the last start.")
+    @Option(names = "--replicas", paramLabel = "N")
     private Integer replicas;
 
-    @Option(
-            names = "--buckets",
-            paramLabel = "N",
-            description = "Number of buckets. Default: " + Config.DEFAULT_BUCKETS + ", or as in the last start.")
+    @Option(names = "--buckets", paramLabel = "N")
     private Integer buckets;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "Folder for all data of the cluster. Default: .lab/cluster in this repository.")
+    @Option(names = "--data", paramLabel = "DIR")
     private Path data;
 
-    @Option(
-            names = "--port",
-            paramLabel = "N",
-            description = "Port of the first server; the other servers use the following ports. 0 chooses free ports."
-                    + " Default: " + DEFAULT_PORT + ", or as in the last start.")
+    @Option(names = "--port", paramLabel = "N")
     private Integer port;
 
-    @Option(
-            names = "--route",
-            paramLabel = "PEER=HOST:PORT",
-            description =
-                    "Connect to the server PEER through another address, for example because its group has joined with a wrong one. Can be repeated.")
+    @Option(names = "--route", paramLabel = "PEER=HOST:PORT")
     private List<String> routes = List.of();
 
-    @Option(names = "--trace", description = "Print all trace events of the nodes.")
+    @Option(names = "--trace")
     private boolean trace;
 
     @Mixin
@@ -99,8 +69,8 @@ final class ClusterUpCommand implements Callable<Integer> {
         ForegroundServers foreground = new ForegroundServers(
                 spec.commandLine().getOut(), spec.commandLine().getErr(), trace);
         if (start(folder, foreground)) {
-            print("The cluster is running; Ctrl-C stops it. Try this in another terminal:");
-            print("  ./lab kv put greeting hello" + (data == null ? "" : " --data " + data));
+            print(Text.format("cluster.running"));
+            print(Text.format("cluster.first-command") + (data == null ? "" : " --data " + data));
             foreground.awaitStopped();
         }
         return foreground.exitCode(); // servers stop only if they fail, or if the process is already exiting
@@ -108,7 +78,7 @@ final class ClusterUpCommand implements Callable<Integer> {
 
     private static void check(String option, Integer value, int min, int max) {
         if (value != null && (value < min || value > max)) {
-            throw new IllegalArgumentException(option + " must be between " + min + " and " + max + ", not " + value);
+            throw new IllegalArgumentException(Text.format("usage.out-of-range", option, min, max, value));
         }
     }
 
@@ -117,8 +87,7 @@ final class ClusterUpCommand implements Callable<Integer> {
                 new LocalCluster.Shape(optional(groups), optional(replicas), optional(buckets), optional(port));
         LocalCluster cluster = LocalCluster.loadOrCreate(folder, shape, DEFAULT_PORT);
         if (!cluster.isSharded() && buckets != null) {
-            throw new IllegalArgumentException(
-                    "this cluster is a single group of lab 2, which has no buckets: omit --buckets");
+            throw new IllegalArgumentException(Text.format("cluster.no-buckets"));
         }
         Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
         cluster.open(layers.loadRunnable(cluster.layers(), this::printNotice), foreground, parsedRoutes);

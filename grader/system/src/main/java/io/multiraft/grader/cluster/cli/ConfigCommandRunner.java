@@ -12,6 +12,7 @@ import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,24 +33,13 @@ final class ConfigCommandRunner {
     @Spec(Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(
-            names = "--servers",
-            paramLabel = "HOST:PORT,…",
-            description = "Addresses of the config servers. Default: the environment variable "
-                    + CONFIG_SERVERS_VARIABLE + ", or else the cluster of ./lab cluster up.")
+    @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-config")
     private String servers;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "Use the cluster that was started with ./lab cluster up --data DIR.")
+    @Option(names = "--data", paramLabel = "DIR", descriptionKey = "data-of-config")
     private Path data;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "Time after which the command gives up. Default: ${DEFAULT-VALUE}.",
-            defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeout;
 
     /**
@@ -63,7 +53,7 @@ final class ConfigCommandRunner {
     /** Executes a command and prints its result; {@code format} formats a configuration. Returns the exit code. */
     int execute(ConfigCommand command, Function<Config, String> format) {
         if (timeout < 1) {
-            throw new IllegalArgumentException("--timeout must be positive");
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         List<Address> configServers = addresses();
         try (BlockingConfigClient client = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
@@ -71,7 +61,7 @@ final class ConfigCommandRunner {
                     () -> client.execute(command),
                     timeout,
                     () -> StatusQuery.query(StatusQuery.allMembers(configServers))
-                            .describeMissingLeader("config servers"),
+                            .describeMissingLeader(Text.of("cluster.config-servers")),
                     this::printError);
             int exitCode = print(result, command, format);
             if (result instanceof ConfigResult.Changed changed) {
@@ -84,13 +74,14 @@ final class ConfigCommandRunner {
     private void warnOfSilentGroups(BlockingConfigClient client, long version) {
         if (client.execute(ConfigCommands.query(version - 1)) instanceof ConfigResult.Found before
                 && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
-            ChangeCheck.warnings(before.config(), after.config()).forEach(line -> printError("warning: " + line));
+            ChangeCheck.warnings(before.config(), after.config())
+                    .forEach(line -> printError(Text.format("usage.warning", line)));
         }
     }
 
     /** Reports a change that was not sent. Returns the exit code. */
     int refuse(String reason) {
-        return printError("refused: " + reason + "; nothing was changed");
+        return printError(Text.format("cluster.change-refused-early", reason));
     }
 
     private List<Address> addresses() {
@@ -105,25 +96,25 @@ final class ConfigCommandRunner {
                 .map(cluster -> cluster.configServers(folder))
                 .orElse(List.of());
         if (localServers.isEmpty()) {
-            throw new IllegalArgumentException("there are no config servers in " + folder
-                    + ": start a cluster with ./lab cluster up, or name the config servers with --servers or in "
-                    + CONFIG_SERVERS_VARIABLE);
+            throw new IllegalArgumentException(
+                    Text.format("cluster.no-config-servers", folder, CONFIG_SERVERS_VARIABLE));
         }
         return localServers;
     }
 
     private int print(ConfigResult result, ConfigCommand command, Function<Config, String> format) {
         if (result instanceof ConfigResult.Changed changed) {
-            return print("version " + changed.version());
+            return print(Text.format("cluster.new-version", changed.version()));
         } else if (result instanceof ConfigResult.Found found) {
             return print(format.apply(found.config()));
         } else if (result instanceof ConfigResult.NoSuchVersion) {
-            return printError("there is no version " + command.getQuery().getVersion());
+            return printError(
+                    Text.format("cluster.no-such-version", command.getQuery().getVersion()));
         } else if (result instanceof ConfigResult.Refused refused) {
-            return printError("refused: " + refused.message());
+            return printError(Text.format("cluster.change-refused", refused.message()));
         }
-        String caveat = command.hasQuery() ? "" : "; the change may still take effect";
-        return printError(((ConfigResult.GaveUp) result).reason() + caveat);
+        String reason = ((ConfigResult.GaveUp) result).reason();
+        return printError(command.hasQuery() ? reason : Text.format("cluster.change-may-take-effect", reason));
     }
 
     private int print(String text) {

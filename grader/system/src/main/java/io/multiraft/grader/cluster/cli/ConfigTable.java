@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class ConfigTable {
     /** Returns the version and the table of {@code config}. */
     static String format(Config config) {
         ConfigTable table = new ConfigTable();
-        table.rows.add(List.of("group", "owns", "buckets", "servers"));
+        table.rows.add(List.of(Text.format("cluster.configuration-columns").split(",", -1)));
         Map<Long, List<Integer>> owned = new TreeMap<>();
         config.groups().keySet().forEach(gid -> owned.put(gid, new ArrayList<>()));
         IntStream.range(0, config.buckets().size())
@@ -30,9 +31,10 @@ final class ConfigTable {
         List<Integer> unassigned = owned.getOrDefault(Config.UNASSIGNED, List.of());
         config.groups().forEach((gid, servers) -> table.add(gid.toString(), owned.get(gid), joinAddresses(servers)));
         if (!unassigned.isEmpty()) {
-            table.add("none", unassigned, "");
+            table.add(Text.format("cluster.no-owner"), unassigned, "");
         }
-        return "version " + config.version() + ", " + config.buckets().size() + " buckets\n" + table;
+        return Text.format(
+                "cluster.configuration", config.version(), config.buckets().size(), table);
     }
 
     private void add(String group, List<Integer> buckets, String servers) {

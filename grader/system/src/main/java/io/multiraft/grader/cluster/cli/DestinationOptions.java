@@ -5,6 +5,7 @@ import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -13,27 +14,13 @@ import picocli.CommandLine.Option;
 public final class DestinationOptions {
     private static final String SERVERS_VARIABLE = "LAB_SERVERS";
 
-    @Option(
-            names = "--servers",
-            paramLabel = "HOST:PORT,…",
-            description = "Addresses of the servers of a single group (lab 2). Default: the environment variable "
-                    + SERVERS_VARIABLE + ".")
+    @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-kv")
     private String servers;
 
-    @Option(
-            names = "--config",
-            paramLabel = "HOST:PORT,…",
-            description =
-                    "Addresses of the config servers of a sharded cluster (lab 4). Default: the environment variable "
-                            + ConfigCommandRunner.CONFIG_SERVERS_VARIABLE + ".")
+    @Option(names = "--config", paramLabel = "HOST:PORT,…", descriptionKey = "config-servers")
     private String configServers;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description =
-                    "Use the cluster that was started with ./lab cluster up --data DIR. Default if no addresses are"
-                            + " given: the cluster that was started without --data.")
+    @Option(names = "--data", paramLabel = "DIR", descriptionKey = "data-of-kv")
     private Path data;
 
     /** Whether one of these options was given. */
@@ -44,8 +31,7 @@ public final class DestinationOptions {
     /** The chosen cluster. */
     public Destination destination() {
         if (servers != null && configServers != null) {
-            throw new IllegalArgumentException(
-                    "--servers and --config cannot be combined: they name different kinds of clusters");
+            throw new IllegalArgumentException(Text.format("cluster.two-destinations"));
         } else if (servers != null) {
             return new Destination.SingleGroup(Addresses.parse("--servers", servers));
         } else if (configServers != null) {
@@ -72,7 +58,6 @@ public final class DestinationOptions {
         Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
         return ClusterFile.readIfPresent(folder)
                 .map(cluster -> cluster.destination(folder))
-                .orElseThrow(() -> new IllegalArgumentException("there is no cluster in " + folder
-                        + ": start one with ./lab cluster up, or name servers with --servers or --config"));
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("cluster.no-cluster", folder)));
     }
 }

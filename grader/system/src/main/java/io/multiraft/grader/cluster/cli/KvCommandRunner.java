@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.ClientLayerOptions;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
@@ -27,11 +28,7 @@ final class KvCommandRunner {
     @Mixin
     private DestinationOptions destinationOptions;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "Time after which the command gives up. Default: ${DEFAULT-VALUE}.",
-            defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeoutSeconds;
 
     @Mixin
@@ -48,7 +45,7 @@ final class KvCommandRunner {
     /** Executes a command and prints its result. Returns the exit code. */
     int execute(Operation operation, String key, ByteString value) {
         if (timeoutSeconds < 1) {
-            throw new IllegalArgumentException("--timeout must be positive");
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         Destination target = destinationOptions.destination();
@@ -76,19 +73,22 @@ final class KvCommandRunner {
                 out.println();
             }
             if (out.checkError()) { // also flushes
-                printError("the value could not be written completely to standard output");
+                printError(Text.format("cluster.output-failed"));
                 return ExitCode.FAILURE;
             }
             return ExitCode.OK;
         } else if (result instanceof KvResult.NoSuchKey) {
-            printError("no such key: " + key);
+            printError(Text.format("cluster.no-such-key", key));
             return ExitCode.FAILURE;
         } else if (result instanceof KvResult.TooLarge tooLarge) {
-            printError("the key or the resulting value is too large: the limit is " + tooLarge.limitBytes() + " bytes");
+            printError(Text.format("cluster.too-large", tooLarge.limitBytes()));
             return ExitCode.CANNOT_START;
         }
-        String caveat = operation == Operation.GET ? "" : "; the write may still take effect";
-        printError("no result within " + timeoutSeconds + " s: " + ((KvResult.GaveUp) result).reason() + caveat);
+        String reason = ((KvResult.GaveUp) result).reason();
+        printError(
+                operation == Operation.GET
+                        ? Text.format("cluster.read-timed-out", timeoutSeconds, reason)
+                        : Text.format("cluster.write-timed-out", timeoutSeconds, reason));
         return ExitCode.FAILURE;
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster.cli;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
@@ -25,68 +26,37 @@ final class ServerRunner {
     @Spec(Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(
-            names = "--id",
-            paramLabel = "N",
-            required = true,
-            description =
-                    "Position of this server in --peers, from 1. The data directory can only be used with this number.")
+    @Option(names = "--id", paramLabel = "N", required = true)
     private int id;
 
-    @Option(
-            names = "--peers",
-            paramLabel = "HOST:PORT,…",
-            required = true,
-            description =
-                    "Addresses of all servers of the group, including this one, in the same order for every server. They cannot be changed later.")
+    @Option(names = "--peers", paramLabel = "HOST:PORT,…", required = true)
     private String peers;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            required = true,
-            description = "Data directory of this server. It is created if it does not exist.")
+    @Option(names = "--data", paramLabel = "DIR", required = true, descriptionKey = "data-of-server")
     private Path data;
 
-    @Option(
-            names = "--listen",
-            paramLabel = "HOST:PORT",
-            description =
-                    "Address to listen on, if it differs from this server's address in --peers, for example behind a"
-                            + " proxy. Port 0 chooses a free port.")
+    @Option(names = "--listen", paramLabel = "HOST:PORT")
     private String listen;
 
-    @Option(
-            names = "--route",
-            paramLabel = "PEER=HOST:PORT",
-            description = "Connect to the server PEER through another address. Can be repeated.")
+    @Option(names = "--route", paramLabel = "PEER=HOST:PORT")
     private List<String> routes = List.of();
 
-    @Option(
-            names = "--first-start",
-            description = "State that this server has never run in its group, so that it need not wait for stopped"
-                    + " members to confirm it. Never use this for a server that has lost its data directory.")
+    @Option(names = "--first-start")
     private boolean firstStart;
 
-    @Option(
-            names = "--until-eof",
-            description = "Also stop at the end of standard input, for example when the parent process has ended.")
+    @Option(names = "--until-eof")
     private boolean untilEof;
 
-    @Option(
-            names = "--compact-after",
-            paramLabel = "BYTES",
-            description = "Compact the log whenever commands of this total size have been applied. Default: 8 MiB.")
+    @Option(names = "--compact-after", paramLabel = "BYTES")
     private long compactAfterBytes = ServiceOptions.BATCHED.compactAfterBytes();
 
-    @Option(names = "--trace", description = "Print all trace events of the node.")
+    @Option(names = "--trace")
     private boolean trace;
 
     /** Position of this server in {@link #peers}, from 1. */
     int id() {
         if (id < 1 || id > peers().size()) {
-            throw new IllegalArgumentException(
-                    "--id must be between 1 and " + peers().size() + ", the number of servers in --peers, not " + id);
+            throw new IllegalArgumentException(Text.format("cluster.id-out-of-range", peers().size(), id));
         }
         return id;
     }
@@ -99,7 +69,8 @@ final class ServerRunner {
     /** Options of the replicated service. */
     ServiceOptions serviceOptions() {
         if (compactAfterBytes < 1) {
-            throw new IllegalArgumentException("--compact-after must be positive, not " + compactAfterBytes);
+            throw new IllegalArgumentException(
+                    Text.format("usage.value-not-positive", "--compact-after", compactAfterBytes));
         }
         return ServiceOptions.BATCHED.withCompactAfterBytes(compactAfterBytes);
     }
@@ -113,8 +84,7 @@ final class ServerRunner {
     int runWithPeersOnly(ServerDefinition definition) {
         for (Address peer : Addresses.parseRoutes(routes).keySet()) {
             if (!peers().contains(peer)) {
-                throw new IllegalArgumentException(
-                        "--route " + peer + "=… has no effect, because " + peer + " is not in --peers");
+                throw new IllegalArgumentException(Text.format("cluster.route-without-peer", peer));
             }
         }
         return run(definition);
@@ -129,8 +99,7 @@ final class ServerRunner {
         definition.peers().stream()
                 .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
                 .sorted()
-                .forEach(peer -> printNotice(
-                        "the host of " + peer + " is unknown; it will be looked up again until it can be reached"));
+                .forEach(peer -> printNotice(Text.format("cluster.peer-unknown", peer)));
         if (untilEof) {
             exitAtEndOfInput();
         }
@@ -151,7 +120,7 @@ final class ServerRunner {
                     }
                     System.exit(ExitCode.OK);
                 },
-                "standard input");
+                "standard-input");
         reader.setDaemon(true);
         reader.start();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import io.multiraft.grader.text.Text;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +30,10 @@ final class WaitingNotice {
     static <T> T execute(
             Supplier<T> command, int timeoutSeconds, Supplier<Optional<String>> findMissing, Consumer<String> print) {
         CompletableFuture<Void> notice = CompletableFuture.runAsync(
-                () -> print.accept("waiting up to " + timeoutSeconds + " s for "
-                        + findMissing.get().orElse("a result")),
+                () -> print.accept(Text.format(
+                        "cluster.waiting",
+                        timeoutSeconds,
+                        findMissing.get().orElse(Text.format("cluster.missing-result")))),
                 CompletableFuture.delayedExecutor(DELAY_SECONDS, TimeUnit.SECONDS));
         try {
             return command.get();
