@@ -2,8 +2,10 @@
 package io.multiraft.grader.publish;
 
 import com.google.common.base.Splitter;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.load.LayerCompiler;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -13,21 +15,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
 
 /**
  * The compiled grader with its libraries, as a student's repository contains it. It is made from the class path of this
  * process, so that students get exactly the grader that their instructor uses.
  */
-final class GraderProgram {
+public final class GraderProgram {
     private static final String MAIN_CLASS = "io.multiraft.grader.cli.Main";
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String OWN_CODE = "io/multiraft/";
+    private static final Pattern SOLUTION = Pattern.compile(OWN_CODE + "(lab\\d|solutions)/.*");
 
     /**
      * The file that lists the classes that the launcher puts into a class data sharing archive, so that commands start
@@ -42,24 +48,60 @@ final class GraderProgram {
         SortedMap<String, byte[]> files = new TreeMap<>();
         Jar grader = null;
         for (Path element : classPath()) {
-            Jar content = Files.isDirectory(element) ? Jar.ofFolder(element) : Jar.of(FileAccess.readBytes(element));
+            Jar content = contentOf(element);
             if (content.containsPrefix(MAIN_CLASS.replace('.', '/'))) {
                 grader = forStudents(content);
+                Path classList = element.resolveSibling(CLASS_LIST);
+                if (Files.exists(classList)) {
+                    files.put(CLASS_LIST, FileAccess.readBytes(classList));
+                }
             } else if (content.containsPrefix(OWN_CODE)) {
                 files.put("lib/" + nameOf(element), forStudents(content).toBytes());
-            } else if (Files.isRegularFile(element) && !onlyRefersToGrader(element)) {
+            } else if (Files.isRegularFile(element) && !hasOnlyManifest(content)) {
                 files.put("lib/" + nameOf(element), FileAccess.readBytes(element));
             }
         }
         if (grader == null) {
             throw new IllegalStateException("the class path does not contain " + MAIN_CLASS);
         }
-        files.put("grader.jar", grader.with(MANIFEST, manifest(files.keySet())).toBytes());
-        Path classList = LayerCompiler.locationOf(GraderProgram.class).resolveSibling(CLASS_LIST);
-        if (Files.exists(classList)) {
-            files.put(CLASS_LIST, FileAccess.readBytes(classList));
-        }
+        files.put(
+                "grader.jar",
+                grader.with(MANIFEST, manifest(files.subMap("lib/", "lib0"))).toBytes());
         return files;
+    }
+
+    /** A hash of the grader and the given code. It depends neither on the order of the class path nor on its packaging. */
+    public static HashCode hash() {
+        return hash(classPath());
+    }
+
+    static HashCode hash(List<Path> classPath) {
+        return Hashing.combineUnordered(classPath.stream()
+                .filter(GraderProgram::hasOwnCode)
+                .flatMap(element -> contentOf(element).entries().entrySet().stream())
+                .filter(entry -> entry.getKey().startsWith(OWN_CODE)
+                        && !SOLUTION.matcher(entry.getKey()).matches())
+                .map(entry -> Hashing.sha256()
+                        .newHasher()
+                        .putUnencodedChars(entry.getKey())
+                        .putBytes(entry.getValue())
+                        .hash())
+                .toList());
+    }
+
+    private static boolean hasOwnCode(Path element) {
+        if (Files.isDirectory(element)) {
+            return Files.exists(element.resolve(OWN_CODE));
+        }
+        try (ZipFile jar = new ZipFile(element.toFile())) {
+            return jar.getEntry(OWN_CODE) != null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Jar contentOf(Path element) {
+        return Files.isDirectory(element) ? Jar.ofFolder(element) : Jar.of(FileAccess.readBytes(element));
     }
 
     /** The jars and folders of the class path, without the tests of this project. */
@@ -81,8 +123,8 @@ final class GraderProgram {
     }
 
     /** On Windows, the launcher may start a temporary jar that has nothing but a manifest. */
-    private static boolean onlyRefersToGrader(Path jar) {
-        return librariesOf(jar).contains(LayerCompiler.locationOf(GraderProgram.class));
+    private static boolean hasOnlyManifest(Jar jar) {
+        return jar.entries().keySet().equals(Set.of(MANIFEST));
     }
 
     /** The jars that the manifest of a jar adds to the class path. */
@@ -119,15 +161,19 @@ final class GraderProgram {
      * an instructor's own solution. The reference is on the class path when this project's tests run.
      */
     private static Jar forStudents(Jar code) {
-        return code.without(name -> name.matches("io/multiraft/(lab\\d|solutions)/.*") || HiddenTests.contains(name));
+        return code.without(name -> SOLUTION.matcher(name).matches() || HiddenTests.contains(name));
     }
 
-    private static byte[] manifest(Iterable<String> libraries) {
+    private static byte[] manifest(Map<String, byte[]> libraries) {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         attributes.put(Attributes.Name.MAIN_CLASS, MAIN_CLASS);
-        attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", libraries));
+        attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", libraries.keySet()));
+        // the launcher renews its caches when grader.jar changes, so this jar must change whenever a library does
+        Hasher hasher = Hashing.sha256().newHasher();
+        libraries.values().forEach(hasher::putBytes);
+        attributes.putValue("Libraries-Hash", hasher.hash().toString());
         attributes.putValue("Enable-Native-Access", "ALL-UNNAMED");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
