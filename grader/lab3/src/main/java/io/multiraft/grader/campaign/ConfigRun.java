@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -8,7 +10,6 @@ import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
@@ -17,6 +18,7 @@ import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,7 +61,7 @@ public final class ConfigRun extends ReplicatedRun {
         this.keepsHistory = schedule.workload(RaftRun.CHECK_DURABILITY) != 0;
         this.commands = new ConfigCommandGenerator(
                 (int) schedule.workload(BUCKETS), schedule.workload(GID_BASE), (int) schedule.workload(GROUPS));
-        simulation.addObserver(new VersionOracle(history));
+        simulation.addObserver(new VersionOracle(history, simulation::eventCount));
     }
 
     @Override
@@ -146,12 +148,10 @@ public final class ConfigRun extends ReplicatedRun {
                     .flatMap(reply -> toResult(reply).stream())
                     .distinct()
                     .toList();
-            if (results.size() > 1) {
-                throw new Violation(
-                        Property.EXACTLY_ONCE,
-                        "A client sent several copies of one request, but received different results: " + results
-                                + ". The command was " + CommandRules.describe(command) + ".");
-            }
+            require(
+                    results.size() <= 1,
+                    Property.EXACTLY_ONCE,
+                    () -> Text.of("config.copies-differ", results, CommandRules.describe(command)));
             return results.stream().findFirst();
         }
 
@@ -192,21 +192,20 @@ public final class ConfigRun extends ReplicatedRun {
         ((CommandClient) clients().get(clients().size() - 1)).execute(command, results::add);
         simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS + 1_000_000, () -> !results.isEmpty());
         if (results.isEmpty() || results.get(0) instanceof ConfigResult.GaveUp) {
-            throw stallViolation(describeEndOfFaults() + ", but " + (command.hasQuery() ? "a query" : "a change")
-                    + " still fails. The command is: " + CommandRules.describe(command) + ".");
+            Text problem =
+                    command.hasQuery() ? Text.of("config.query-still-fails") : Text.of("config.change-still-fails");
+            throw stallViolation(Text.sentences(
+                    despiteRecovery(problem), Text.of("config.command-is", CommandRules.describe(command))));
         }
         return results.get(0);
     }
 
     private void checkQuerySucceeds(long version) {
         ConfigResult result = executeAndWait(ConfigCommands.query(version));
-        if (!(result instanceof ConfigResult.Found)) {
-            throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    "At the end of the run, a query for "
-                            + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
-                            + ", which exists, returned " + result + ".");
-        }
+        require(
+                result instanceof ConfigResult.Found,
+                Property.CONFIG_HISTORY,
+                () -> Text.of("config.final-query-failed", CommandRules.describeVersion(version), result));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
 import io.multiraft.grader.harness.ClientNode;
@@ -17,6 +18,7 @@ import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.service.ServiceOptions;
 import java.time.Duration;
@@ -46,7 +48,7 @@ public final class ConfigCluster extends ServerGroup {
         super(simulation, size, keepsHistory);
         this.historyChecker = new ConfigHistoryChecker(nBuckets);
         this.keepsHistory = keepsHistory;
-        simulation.addObserver(new VersionOracle(historyChecker));
+        simulation.addObserver(new VersionOracle(historyChecker, simulation::eventCount));
         members.forEach(member -> simulation.addNode(
                 member, ConfigHarness.sampledServerFactory(implementations, members, options, nBuckets, keepsHistory)));
     }
@@ -96,34 +98,38 @@ public final class ConfigCluster extends ServerGroup {
         public ConfigResult execute(ConfigCommand command) {
             PendingResult<ConfigResult> pending = submit(command);
             await(TIMEOUT, pending::isDone);
-            ConfigResult result = pending.result().orElse(new ConfigResult.GaveUp("no result"));
-            expect(
+            ConfigResult result = pending.result().orElse(new ConfigResult.GaveUp(""));
+            require(
                     !(result instanceof ConfigResult.GaveUp),
                     Property.LIVENESS,
-                    "A client of the config servers must get a result within 10 s while "
-                            + reachable().size() + " of " + size() + " servers are reachable, but it "
-                            + (pending.isDone() ? ResultText.of(result) : "got none"));
+                    () -> Text.of(
+                            "config.no-result",
+                            reachable().size(),
+                            size(),
+                            pending.result().map(ResultText::of).orElse(Text.of("config.got-none"))));
             return result;
         }
 
         /** Executes a Join, Leave or Move that must succeed, and returns the version that it creates. */
         public long change(ConfigCommand command) {
             ConfigResult result = execute(command);
-            expect(
+            require(
                     result instanceof ConfigResult.Changed,
                     Property.PROTOCOL,
-                    "A valid command must create a new version, but the result was " + ResultText.of(result));
+                    Text.of("config.valid-command-failed", ResultText.of(result)));
             return ((ConfigResult.Changed) result).version();
         }
 
         /** The configuration with the given version number; -1 for the latest. */
         public Config query(long version) {
             ConfigResult result = execute(ConfigCommands.query(version));
-            expect(
+            require(
                     result instanceof ConfigResult.Found,
                     Property.CONFIG_HISTORY,
-                    (version == ConfigCommands.LATEST ? "The latest version" : "Version " + version)
-                            + " exists, but the result of a query for it was " + ResultText.of(result));
+                    Text.of(
+                            "config.query-failed",
+                            CommandRules.describeVersion(version).capitalized(),
+                            ResultText.of(result)));
             return ((ConfigResult.Found) result).config();
         }
 

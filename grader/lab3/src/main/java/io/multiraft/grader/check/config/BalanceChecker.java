@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.config;
 
+import static io.multiraft.grader.check.Violation.require;
+
+import com.google.common.base.Joiner;
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Checks that buckets are distributed evenly over the groups, with as few moves as possible. */
 public final class BalanceChecker {
@@ -22,58 +27,50 @@ public final class BalanceChecker {
      * @param oldOwners the owner of each bucket before the rebalancing; some of these groups may have left
      * @param gids the groups among which the buckets must be distributed
      * @param newOwners the owner of each bucket after the rebalancing
-     * @param description what was done; messages start with it
+     * @param inContext turns a clause that says what is wrong into a message that also says what was done
      * @throws Violation if the result is wrong
      */
-    public static void check(List<Long> oldOwners, Collection<Long> gids, List<Long> newOwners, String description) {
-        Violation.unless(
-                newOwners.size() == oldOwners.size(),
-                Property.CONFIG_BALANCE,
-                () -> description + ": the result has " + newOwners.size() + " buckets instead of " + oldOwners.size()
-                        + ".");
+    public static void check(
+            List<Long> oldOwners, Collection<Long> gids, List<Long> newOwners, UnaryOperator<Text> inContext) {
+        Optional<Text> imbalance = findImbalance(oldOwners.size(), gids, newOwners);
+        require(imbalance.isEmpty(), Property.CONFIG_BALANCE, () -> inContext.apply(imbalance.orElseThrow()));
         if (gids.isEmpty()) {
-            Violation.unless(
-                    newOwners.stream().allMatch(owner -> owner == Config.UNASSIGNED),
-                    Property.CONFIG_BALANCE,
-                    () -> description + ": there are no groups, so all buckets must be unassigned, but the owners are "
-                            + abbreviate(newOwners) + ".");
             return;
         }
-        checkBalanced(gids, newOwners, description);
         long moves = countMoves(oldOwners, newOwners);
-        long minimalMoves = minimalMoves(oldOwners, gids);
-        Violation.unless(
-                moves == minimalMoves,
+        long minimum = minimalMoves(oldOwners, gids);
+        require(
+                moves == minimum,
                 Property.CONFIG_MINIMAL_MOVES,
-                () -> description + ": " + Quantity.of(moves, "bucket") + " changed "
-                        + (moves == 1 ? "its" : "their") + " owner, but " + minimalMoves
-                        + (minimalMoves == 1 ? " is" : " are") + " enough. The owners were " + abbreviate(oldOwners)
-                        + " and are now "
-                        + abbreviate(newOwners)
-                        + ".");
+                () -> inContext.apply(Text.of(
+                        "config.too-many-moves", moves, minimum, abbreviate(oldOwners), abbreviate(newOwners))));
     }
 
-    private static void checkBalanced(Collection<Long> gids, List<Long> newOwners, String description) {
+    private static Optional<Text> findImbalance(int nBuckets, Collection<Long> gids, List<Long> owners) {
+        if (owners.size() != nBuckets) {
+            return Optional.of(Text.of("config.wrong-result-size", owners.size(), nBuckets));
+        } else if (gids.isEmpty()) {
+            return owners.stream().allMatch(owner -> owner == Config.UNASSIGNED)
+                    ? Optional.empty()
+                    : Optional.of(Text.of("config.owners-without-groups", abbreviate(owners)));
+        }
         Map<Long, Integer> owned = new TreeMap<>();
         gids.forEach(gid -> owned.put(gid, 0));
-        for (Long owner : newOwners) {
-            Violation.unless(
-                    owned.containsKey(owner),
-                    Property.CONFIG_BALANCE,
-                    () -> description + ": a bucket "
-                            + (owner == Config.UNASSIGNED ? "is unassigned" : "is owned by group " + owner)
-                            + ", but the groups are "
-                            + abbreviate(List.copyOf(owned.keySet())) + ".");
-            owned.merge(owner, 1, Integer::sum);
+        for (long owner : owners) {
+            if (owned.computeIfPresent(owner, (gid, buckets) -> buckets + 1) == null) {
+                Text groups = abbreviate(List.copyOf(owned.keySet()));
+                return Optional.of(
+                        owner == Config.UNASSIGNED
+                                ? Text.of("config.unassigned-bucket", groups, owners.indexOf(owner))
+                                : Text.of("config.unknown-owner", owner, groups, owners.indexOf(owner)));
+            }
         }
         Map.Entry<Long, Integer> least = Collections.min(owned.entrySet(), Map.Entry.comparingByValue());
         Map.Entry<Long, Integer> most = Collections.max(owned.entrySet(), Map.Entry.comparingByValue());
-        Violation.unless(
-                most.getValue() - least.getValue() <= 1,
-                Property.CONFIG_BALANCE,
-                () -> description + ": group " + most.getKey() + " owns " + Quantity.of(most.getValue(), "bucket")
-                        + " and group " + least.getKey() + " owns " + least.getValue()
-                        + ". These numbers may differ by at most 1.");
+        return most.getValue() - least.getValue() <= 1
+                ? Optional.empty()
+                : Optional.of(
+                        Text.of("config.unbalanced", most.getKey(), most.getValue(), least.getKey(), least.getValue()));
     }
 
     private static long countMoves(List<Long> oldOwners, List<Long> newOwners) {
@@ -104,9 +101,9 @@ public final class BalanceChecker {
         return oldOwners.size() - unmoved;
     }
 
-    private static String abbreviate(List<Long> owners) {
+    private static Text abbreviate(List<Long> owners) {
         return owners.size() <= 40
-                ? owners.toString()
-                : owners.subList(0, 40).toString().replace("]", ", … (" + owners.size() + " in total)]");
+                ? Text.verbatim(owners)
+                : Text.of("config.long-list", Joiner.on(", ").join(owners.subList(0, 40)), owners.size());
     }
 }

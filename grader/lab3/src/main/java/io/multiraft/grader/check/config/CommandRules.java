@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.config;
 
+import com.google.common.collect.Lists;
 import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.Group;
 import io.multiraft.config.rpc.Join;
 import io.multiraft.config.rpc.Leave;
 import io.multiraft.config.rpc.Move;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,60 +28,60 @@ public final class CommandRules {
     private CommandRules() {}
 
     /** A clause that says why {@code command} is not a valid change of {@code before}; empty if it is one. */
-    public static Optional<String> whyInvalid(Config before, ConfigCommand command) {
+    public static Optional<Text> whyInvalid(Config before, ConfigCommand command) {
         return switch (command.getCommandCase()) {
             case JOIN -> whyInvalid(before, command.getJoin());
             case LEAVE -> whyInvalid(before, command.getLeave());
             case MOVE -> whyInvalid(before, command.getMove());
-            case QUERY, COMMAND_NOT_SET -> Optional.of("it contains no change");
+            case QUERY, COMMAND_NOT_SET -> Optional.of(Text.of("config.no-change"));
         };
     }
 
-    private static Optional<String> whyInvalid(Config before, Join join) {
+    private static Optional<Text> whyInvalid(Config before, Join join) {
         Set<Long> gids = new HashSet<>();
         Set<String> addresses = new HashSet<>();
         before.groups().values().forEach(each -> each.forEach(address -> addresses.add(address.text())));
         for (Group group : join.getGroupsList()) {
             long gid = group.getGid();
             if (gid <= 0) {
-                return Optional.of("the gid " + gid + " is not positive");
+                return Optional.of(Text.of("config.gid-not-positive", gid));
             } else if (before.groups().containsKey(gid)) {
-                return Optional.of("group " + gid + " has already joined");
+                return Optional.of(Text.of("config.already-joined", gid));
             } else if (!gids.add(gid)) {
-                return Optional.of("it names group " + gid + " twice");
+                return Optional.of(Text.of("config.group-named-twice", gid));
             } else if (group.getAddressesCount() == 0) {
-                return Optional.of("group " + gid + " has no addresses");
+                return Optional.of(Text.of("config.no-addresses", gid));
             }
             for (String address : group.getAddressesList()) {
                 if (address.isBlank()) {
-                    return Optional.of("an address of group " + gid + " is empty or blank");
+                    return Optional.of(Text.of("config.blank-address", gid));
                 } else if (address.length() > Config.MAX_ADDRESS_LENGTH) {
-                    return Optional.of("an address of group " + gid + " has " + address.length() + " characters");
+                    return Optional.of(Text.of("config.long-address", gid, address.length()));
                 } else if (!addresses.add(address)) {
-                    return Optional.of("the address " + address + " would occur twice in the configuration");
+                    return Optional.of(Text.of("config.address-twice", address));
                 }
             }
         }
-        return gids.isEmpty() ? Optional.of("it names no group") : Optional.empty();
+        return gids.isEmpty() ? Optional.of(Text.of("config.names-no-group")) : Optional.empty();
     }
 
-    private static Optional<String> whyInvalid(Config before, Leave leave) {
+    private static Optional<Text> whyInvalid(Config before, Leave leave) {
         Set<Long> gids = new HashSet<>();
         for (long gid : leave.getGidsList()) {
             if (!before.groups().containsKey(gid)) {
-                return Optional.of("group " + gid + " is not in the configuration");
+                return Optional.of(Text.of("config.unknown-group", gid));
             } else if (!gids.add(gid)) {
-                return Optional.of("it names group " + gid + " twice");
+                return Optional.of(Text.of("config.group-named-twice", gid));
             }
         }
-        return gids.isEmpty() ? Optional.of("it names no group") : Optional.empty();
+        return gids.isEmpty() ? Optional.of(Text.of("config.names-no-group")) : Optional.empty();
     }
 
-    private static Optional<String> whyInvalid(Config before, Move move) {
+    private static Optional<Text> whyInvalid(Config before, Move move) {
         if (move.getBucket() < 0 || move.getBucket() >= before.buckets().size()) {
-            return Optional.of("bucket " + move.getBucket() + " does not exist");
+            return Optional.of(Text.of("config.unknown-bucket", move.getBucket()));
         } else if (!before.groups().containsKey(move.getGid())) {
-            return Optional.of("group " + move.getGid() + " is not in the configuration");
+            return Optional.of(Text.of("config.unknown-group", move.getGid()));
         }
         return Optional.empty();
     }
@@ -109,20 +112,27 @@ public final class CommandRules {
     }
 
     /** A short description of {@code command} for messages. */
-    public static String describe(ConfigCommand command) {
+    public static Text describe(ConfigCommand command) {
         return switch (command.getCommandCase()) {
-            case JOIN ->
-                "Join"
-                        + command.getJoin().getGroupsList().stream()
-                                .map(Group::getGid)
-                                .toList()
-                        + (command.getJoin().getNoRebalance() ? " without rebalancing" : "");
-            case LEAVE -> "Leave" + command.getLeave().getGidsList();
-            case MOVE ->
-                "Move(bucket " + command.getMove().getBucket() + " to group "
-                        + command.getMove().getGid() + ")";
-            case QUERY -> "Query(" + command.getQuery().getVersion() + ")";
-            case COMMAND_NOT_SET -> "An empty command";
+            case JOIN -> {
+                Text gids = Text.list(Lists.transform(command.getJoin().getGroupsList(), Group::getGid));
+                yield command.getJoin().getNoRebalance()
+                        ? Text.of("config.join-without-rebalancing", gids)
+                        : Text.of("config.join", gids);
+            }
+            case LEAVE -> Text.of("config.leave", Text.list(command.getLeave().getGidsList()));
+            case MOVE -> describe(command.getMove());
+            case QUERY -> Text.of("config.query", command.getQuery().getVersion());
+            case COMMAND_NOT_SET -> Text.of("config.empty-command");
         };
+    }
+
+    private static Text describe(Move move) {
+        return Text.of("config.move", move.getBucket(), move.getGid());
+    }
+
+    /** What a query for {@code version} asks for. */
+    public static Text describeVersion(long version) {
+        return version == ConfigCommands.LATEST ? Text.of("config.latest-version") : Text.of("config.version", version);
     }
 }

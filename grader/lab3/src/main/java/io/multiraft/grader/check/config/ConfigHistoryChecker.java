@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.config;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigJson;
@@ -8,6 +10,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +34,7 @@ public final class ConfigHistoryChecker {
     private final Map<Long, Operation> operationByVersion = new TreeMap<>();
 
     /** Where each version was seen first. */
-    private final Map<Long, String> firstPlaceByVersion = new HashMap<>();
+    private final Map<Long, Text> firstPlaceByVersion = new HashMap<>();
 
     /** The highest version that a client has been told of. Every later operation must observe it. */
     private long latestKnownVersion;
@@ -41,7 +44,7 @@ public final class ConfigHistoryChecker {
     /** Creates a checker for a new cluster with {@code nBuckets} buckets. */
     public ConfigHistoryChecker(int nBuckets) {
         versions.put(0L, Config.initial(nBuckets));
-        firstPlaceByVersion.put(0L, "the initial configuration");
+        firstPlaceByVersion.put(0L, Text.of("config.initial-configuration"));
     }
 
     /** An operation that a client has called. */
@@ -59,6 +62,17 @@ public final class ConfigHistoryChecker {
 
         private boolean hasUnknownResult() {
             return mayHaveBeenExecuted && !hasReportedVersion;
+        }
+
+        private Text describe() {
+            return CommandRules.describe(command);
+        }
+
+        /** A clause that says which version was known when the operation was called. */
+        private Text knowledge() {
+            return latestKnownAtCall == 0
+                    ? Text.of("config.version-0-existed")
+                    : Text.of("config.client-was-told", latestKnownAtCall);
         }
 
         /** Records that the operation returned {@code result}, and checks it. */
@@ -92,84 +106,81 @@ public final class ConfigHistoryChecker {
             checkFound(operation, found.config());
         } else if (result instanceof ConfigResult.NoSuchVersion) {
             long version = operation.command.getQuery().getVersion();
-            Violation.unless(
+            require(
                     version > operation.latestKnownAtCall || (version < 0 && version != ConfigCommands.LATEST),
                     Property.LINEARIZABILITY,
-                    () -> CommandRules.describe(operation.command) + " returned NO_SUCH_VERSION, but "
-                            + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
+                    () -> Text.of("config.known-version-not-found", operation.describe(), operation.knowledge()));
         } else if (result instanceof ConfigResult.Changed changed) {
             checkChanged(operation, changed.version());
         } else if (result instanceof ConfigResult.Refused refused) {
             operation.mayHaveBeenExecuted = false;
-            Violation.unless(
+            require(
                     !refused.message().isBlank(),
                     Property.PROTOCOL,
-                    () -> CommandRules.describe(operation.command) + " was refused without a reason.");
+                    () -> Text.of("config.refused-without-reason", operation.describe()));
         }
-    }
-
-    private static String describeKnown(long version) {
-        return version == 0 ? "version 0 existed" : "a client was told of version " + version;
     }
 
     private void checkFound(Operation operation, Config config) {
         long requested = operation.command.getQuery().getVersion();
-        Violation.unless(
+        require(
                 requested == ConfigCommands.LATEST || requested == config.version(),
                 Property.CONFIG_HISTORY,
-                () -> CommandRules.describe(operation.command) + " returned version " + config.version() + ".");
-        Violation.unless(
+                () -> Text.of("config.other-version-returned", operation.describe(), config.version()));
+        require(
                 requested != ConfigCommands.LATEST || config.version() >= operation.latestKnownAtCall,
                 Property.LINEARIZABILITY,
-                () -> "A query for the latest version returned version " + config.version() + ", but "
-                        + describeKnown(operation.latestKnownAtCall) + " before the query was sent.");
-        checkUnchanged("a reply to a client", config);
+                () -> Text.of("config.stale-query", config.version(), operation.knowledge()));
+        checkUnchanged(Text.of("config.reply-to-client"), config);
         latestKnownVersion = Math.max(latestKnownVersion, config.version());
     }
 
-    /** Records that an oracle has found {@code config} on a server. */
-    void recordServerConfig(String server, Config config) {
-        checkUnchanged("the state of " + server, config);
+    /** Records that an oracle has found {@code config} on a server, during the event with the given number. */
+    void recordServerConfig(String server, long event, Config config) {
+        checkUnchanged(Text.of("config.state-of", server, event), config);
     }
 
-    private void checkUnchanged(String place, Config config) {
+    private void checkUnchanged(Text place, Config config) {
         Config known = versions.putIfAbsent(config.version(), config);
-        String firstPlace = firstPlaceByVersion.computeIfAbsent(config.version(), version -> place);
-        Violation.unless(
+        Text firstPlace = firstPlaceByVersion.computeIfAbsent(config.version(), version -> place);
+        require(
                 known == null || known.equals(config),
                 Property.CONFIG_HISTORY,
-                () -> "Version " + config.version() + " is not the same everywhere. In " + firstPlace + ", "
-                        + difference(known, config) + ". Later, in " + place + ", " + difference(config, known) + ".");
+                () -> Text.of(
+                        "config.version-changed",
+                        config.version(),
+                        firstPlace,
+                        difference(known, config),
+                        place,
+                        difference(config, known)));
     }
 
     /** Describes the first part of {@code config} that differs from {@code other}, as a clause. */
-    private static String difference(Config config, Config other) {
+    private static Text difference(Config config, Config other) {
         if (config.buckets().size() != other.buckets().size()) {
-            return "there are " + config.buckets().size() + " buckets";
+            return Text.of("config.has-buckets", config.buckets().size());
         }
         for (int bucket = 0; bucket < config.buckets().size(); bucket++) {
             long owner = config.buckets().get(bucket);
             if (other.buckets().get(bucket) != owner) {
-                return "bucket " + bucket + " belongs to "
-                        + (owner == Config.UNASSIGNED ? "no group" : "group " + owner);
+                return owner == Config.UNASSIGNED
+                        ? Text.of("config.has-no-owner", bucket)
+                        : Text.of("config.has-owner", bucket, owner);
             }
         }
-        return "the groups are " + config.groups();
+        return Text.of("config.has-groups", config.groups());
     }
 
     private void checkChanged(Operation operation, long version) {
-        Violation.unless(
+        require(
                 version > operation.latestKnownAtCall,
                 version <= 0 ? Property.CONFIG_HISTORY : Property.LINEARIZABILITY,
-                () -> "The reply to " + CommandRules.describe(operation.command) + " names the new version " + version
-                        + ", but " + describeKnown(operation.latestKnownAtCall) + " before the command was sent.");
+                () -> Text.of("config.old-version-in-reply", operation.describe(), version, operation.knowledge()));
         Operation other = operationByVersion.putIfAbsent(version, operation);
-        Violation.unless(
+        require(
                 other == null,
                 Property.EXACTLY_ONCE,
-                () -> "Two commands report that they created version " + version + ": "
-                        + (other == null ? "" : CommandRules.describe(other.command)) + " and "
-                        + CommandRules.describe(operation.command) + ".");
+                () -> Text.of("config.version-created-twice", version, other.describe(), operation.describe()));
         operation.version = version;
         operation.hasReportedVersion = true;
         latestKnownVersion = Math.max(latestKnownVersion, version);
@@ -182,11 +193,10 @@ public final class ConfigHistoryChecker {
      * from the previous one by exactly one command, and each command may create at most one version.
      */
     public void checkHistory() {
-        Violation.unless(
+        require(
                 versions.lastKey() >= latestKnownVersion,
                 Property.CONFIG_HISTORY,
-                () -> "A client was told of version " + latestKnownVersion
-                        + ", but the latest version on the servers is " + versions.lastKey() + ".");
+                () -> Text.of("config.reported-version-missing", latestKnownVersion, versions.lastKey()));
         for (long version = 1; version <= versions.lastKey(); version++) {
             checkVersion(version);
         }
@@ -198,27 +208,26 @@ public final class ConfigHistoryChecker {
     private void checkVersion(long version) {
         Config before = versions.get(version - 1);
         Config after = versions.get(version);
-        Violation.unless(
+        require(
                 after != null,
                 Property.CONFIG_HISTORY,
-                () -> "Version " + version + " is missing: the latest version is " + versions.lastKey()
-                        + ", but no query has returned version " + version + ".");
-        Violation.unless(
+                () -> Text.of("config.version-missing", version, versions.lastKey()));
+        require(
                 after.buckets().size() == before.buckets().size(),
                 Property.CONFIG_HISTORY,
-                () -> "Version " + version + " has " + after.buckets().size()
-                        + " buckets, but the previous version has "
-                        + before.buckets().size() + ".");
+                () -> Text.of(
+                        "config.bucket-count-changed",
+                        version,
+                        after.buckets().size(),
+                        before.buckets().size()));
         if (operationByVersion.containsKey(version)) {
             checkTransition(operationByVersion.get(version));
             return;
         }
-        Violation.unless(
+        require(
                 assignOperation(version, new HashSet<>()),
                 Property.EXACTLY_ONCE,
-                () -> "No command explains version " + version + ". The previous version is "
-                        + describe(before) + ", and this one is " + describe(after)
-                        + ". A command may have been executed twice.");
+                () -> Text.of("config.unexplained-version", version, describe(before), describe(after)));
     }
 
     private void checkTransition(Operation operation) {
@@ -259,37 +268,36 @@ public final class ConfigHistoryChecker {
         }
         throw new Violation(
                 Property.LINEARIZABILITY,
-                CommandRules.describe(refused.command) + " was refused, but it is valid in every version from "
-                        + refused.latestKnownAtCall
-                        + " on. It may have been executed already, or checked against an outdated version.");
+                Text.of("config.valid-command-refused", refused.describe(), refused.latestKnownAtCall));
     }
 
     /** Checks that {@code command} leads from {@code before} to {@code after}. Does not check the version number. */
     public static void checkTransition(Config before, ConfigCommand command, Config after) {
-        String description = CommandRules.describe(command) + ", which created version " + after.version();
-        Optional<String> whyInvalid = CommandRules.whyInvalid(before, command);
-        Violation.unless(
+        Text creation = Text.of("config.creation", CommandRules.describe(command), after.version());
+        Optional<Text> whyInvalid = CommandRules.whyInvalid(before, command);
+        require(
                 whyInvalid.isEmpty(),
                 Property.PROTOCOL,
-                () -> description + ": the command must be refused, because " + whyInvalid.orElseThrow()
-                        + ". The previous version is " + describe(before) + ".");
+                () -> Text.of("config.invalid-command-executed", creation, whyInvalid.orElseThrow(), describe(before)));
         Map<Long, List<Address>> groups = CommandRules.groupsAfter(before, command);
-        Violation.unless(
+        String groupsKey = command.hasJoin() ? "config.wrong-groups-after-join" : "config.wrong-groups";
+        require(
                 after.groups().equals(groups),
                 Property.LINEARIZABILITY,
-                () -> description + ": the groups must be " + groups + ", but are " + after.groups() + ".");
+                () -> Text.of(groupsKey, creation, groups, after.groups()));
         Optional<List<Long>> buckets = CommandRules.bucketsAfter(before, command);
-        Violation.unless(
+        String bucketsKey = command.hasMove() ? "config.wrong-move" : "config.rebalanced-despite-option";
+        require(
                 buckets.isEmpty() || after.buckets().equals(buckets.get()),
                 Property.CONFIG_MINIMAL_MOVES,
-                () -> description
-                        + (command.hasMove()
-                                ? ": the named bucket must get the named owner, and no other bucket may change."
-                                : ": no bucket may change its owner.")
-                        + " The previous version is " + describe(before) + ", and this one is " + describe(after)
-                        + ".");
+                () -> Text.of(bucketsKey, creation, describe(before), describe(after)));
         if (buckets.isEmpty()) {
-            BalanceChecker.check(before.buckets(), after.groups().keySet(), after.buckets(), description);
+            String key = command.hasJoin() ? "config.wrong-owners-after-join" : "config.wrong-owners-after-leave";
+            BalanceChecker.check(
+                    before.buckets(),
+                    after.groups().keySet(),
+                    after.buckets(),
+                    problem -> Text.of(key, creation, problem));
         }
     }
 

@@ -6,6 +6,7 @@ import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 
 /** Reads the replies of a config server under test. */
 public final class ConfigReplies {
@@ -20,9 +21,7 @@ public final class ConfigReplies {
         try {
             return ConfigEncoding.decode(reply.getConfig());
         } catch (IllegalArgumentException e) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    "The reply to a query does not contain a valid configuration: " + e.getMessage() + ".");
+            throw new Violation(Property.PROTOCOL, Text.of("config.malformed-configuration", e.getMessage()));
         }
     }
 }

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.config;
 
+import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.config.CommandRules.describeVersion;
+import static io.multiraft.grader.check.config.ConfigHistoryChecker.describe;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ErrorCode;
@@ -12,9 +17,11 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ConfigSample;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Checks the configurations on the servers after each applied entry. Servers with the same applied index must have the
@@ -23,16 +30,18 @@ import java.util.Map;
  */
 public final class VersionOracle implements Observer {
 
-    private record ObservedConfig(ByteString encodedReply, Config latest, SimNode node) {}
+    private record ObservedConfig(ByteString encodedReply, Config latest, SimNode node, long event) {}
 
     private final ConfigHistoryChecker checker;
+    private final LongSupplier eventCount;
     private final Map<Long, ObservedConfig> firstConfigByIndex = new HashMap<>();
 
     /** For each past version, a reply that was already checked. Identical replies are not decoded again. */
     private final Map<Long, ByteString> checkedReplies = new HashMap<>();
 
     /** Creates an oracle that passes all versions found on servers to {@code checker}. */
-    public VersionOracle(ConfigHistoryChecker checker) {
+    public VersionOracle(ConfigHistoryChecker checker, LongSupplier eventCount) {
+        this.eventCount = eventCount;
         this.checker = checker;
     }
 
@@ -51,18 +60,24 @@ public final class VersionOracle implements Observer {
         if (first != null && first.encodedReply().equals(sample.latestReply())) {
             return;
         }
-        Config latest = decode(node, "the latest version", sample.latestReply());
+        Config latest = decode(node, ConfigCommands.LATEST, sample.latestReply());
         if (first != null && !first.latest().equals(latest)) {
+            Object other = node.equals(first.node()) ? Text.of("config.earlier-state", node) : first.node();
             throw new Violation(
                     Property.DETERMINISM,
                     Property.CONFIG_HISTORY,
-                    node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
-                            + " have both applied the log up to index " + sample.index()
-                            + ", but their latest versions differ: " + ConfigHistoryChecker.describe(latest) + " and "
-                            + ConfigHistoryChecker.describe(first.latest()) + ".");
+                    Text.of(
+                            "config.servers-differ",
+                            node,
+                            other,
+                            sample.index(),
+                            describe(latest),
+                            describe(first.latest()),
+                            first.event()));
         }
-        checker.recordServerConfig(node.toString(), latest);
-        firstConfigByIndex.putIfAbsent(sample.index(), new ObservedConfig(sample.latestReply(), latest, node));
+        long event = eventCount.getAsLong();
+        checker.recordServerConfig(node.toString(), event, latest);
+        firstConfigByIndex.putIfAbsent(sample.index(), new ObservedConfig(sample.latestReply(), latest, node, event));
         checkVersionStep(sample.index() - 1, sample.index());
         checkVersionStep(sample.index(), sample.index() + 1);
     }
@@ -74,53 +89,49 @@ public final class VersionOracle implements Observer {
             return;
         }
         long step = after.latest().version() - before.latest().version();
-        if (step < 0 || step > 1) {
-            throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    "The latest version was " + before.latest().version() + " on " + before.node() + " after index "
-                            + index + ", but " + after.latest().version() + " on " + after.node() + " after index "
-                            + next + ". "
-                            + (step < 0
-                                    ? "A server must not lose a version."
-                                    : "A command creates at most one version."));
-        }
+        require(
+                step == 0 || step == 1,
+                Property.CONFIG_HISTORY,
+                () -> Text.of(
+                        step < 0 ? "config.version-lost" : "config.version-skipped",
+                        before.latest().version(),
+                        before.node(),
+                        index,
+                        after.latest().version(),
+                        after.node(),
+                        next,
+                        Math.min(before.event(), after.event())));
     }
 
     private void checkPastVersion(SimNode node, ConfigSample sample) {
         if (sample.pastReply().equals(checkedReplies.get(sample.pastVersion()))) {
             return;
         }
-        Config past = decode(node, "version " + sample.pastVersion(), sample.pastReply());
-        if (past.version() != sample.pastVersion()) {
-            throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    node + " returned version " + past.version() + " to a query for version " + sample.pastVersion()
-                            + ".");
-        }
-        checker.recordServerConfig(node.toString(), past);
+        Config past = decode(node, sample.pastVersion(), sample.pastReply());
+        require(
+                past.version() == sample.pastVersion(),
+                Property.CONFIG_HISTORY,
+                () -> Text.of("config.other-version-stored", node, past.version(), sample.pastVersion()));
+        checker.recordServerConfig(node.toString(), eventCount.getAsLong(), past);
         checkedReplies.putIfAbsent(sample.pastVersion(), sample.pastReply());
     }
 
-    private static Config decode(SimNode node, String queried, ByteString encodedReply) {
+    private static Config decode(SimNode node, long version, ByteString encodedReply) {
         try {
             ConfigReply reply = ConfigReply.parseFrom(encodedReply);
             if (reply.getError() == ErrorCode.OK && reply.hasConfig()) {
                 return ConfigEncoding.decode(reply.getConfig());
             }
+            Object answer =
+                    reply.getError() == ErrorCode.OK ? Text.of("config.ok-without-configuration") : reply.getError();
             throw new Violation(
                     Property.CONFIG_HISTORY,
                     Property.DETERMINISM,
-                    node + " returned " + reply.getError()
-                            + (reply.getError() == ErrorCode.OK ? " without a configuration" : "") + " to a query for "
-                            + queried
-                            + ", which exists. The test called the application directly, so the query is not"
-                            + " in the trace.");
+                    Text.of("config.version-not-on-server", node, answer, describeVersion(version)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new Violation(
                     Property.PROTOCOL,
-                    "The reply of " + node + " to a query for " + queried
-                            + " is not an encoded ConfigReply with a valid configuration: " + e.getMessage()
-                            + ".");
+                    Text.of("config.malformed-query-reply", node, describeVersion(version), e.getMessage()));
         }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
@@ -10,9 +12,11 @@ import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.tests.ConfigTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
 
 /** The application of a config server. Tests call it directly, without a replicated service, a network or a log. */
@@ -22,7 +26,7 @@ final class ApplicationUnderTest {
     private MeasuredState state;
 
     /** How the server got its state, as the beginning of a message. */
-    private String situation = "";
+    private Text situation = Text.EMPTY;
 
     private ApplicationUnderTest(ConfigTrial trial, int nBuckets, MeasuredState state) {
         this.application = trial.application(nBuckets);
@@ -39,14 +43,14 @@ final class ApplicationUnderTest {
     /** Creates the application of a server that starts with {@code state}, as after a restart. */
     static ApplicationUnderTest withState(ConfigTrial trial, int nBuckets, MeasuredState state) {
         ApplicationUnderTest restarted = new ApplicationUnderTest(trial, nBuckets, state);
-        restarted.situation = "The server has restarted. ";
+        restarted.situation = Text.of("config.server-restarted");
         return restarted;
     }
 
     /** Replaces the state by that of a snapshot. */
     void installSnapshot(MeasuredState other) {
         state = other;
-        situation = "The server has installed a snapshot. ";
+        situation = Text.of("config.server-installed-snapshot");
         application.stateReplaced(state);
     }
 
@@ -73,11 +77,10 @@ final class ApplicationUnderTest {
     /** Executes a valid change of the configuration, and returns the version that it creates. */
     long change(ConfigCommand command) {
         ConfigReply reply = execute(command);
-        if (reply.getError() != ErrorCode.OK) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    "A valid command returned the error " + reply.getError() + " (" + reply.getMessage() + ").");
-        }
+        require(
+                reply.getError() == ErrorCode.OK,
+                Property.PROTOCOL,
+                () -> Text.of("config.valid-command-rejected", reply.getError(), reply.getMessage()));
         return reply.getVersion();
     }
 
@@ -85,20 +88,19 @@ final class ApplicationUnderTest {
     Config query(long version) {
         ConfigReply readReply = parse(application.read(ConfigCommands.query(version), state));
         ConfigReply executedReply = execute(ConfigCommands.query(version));
-        if (!readReply.equals(executedReply)) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    "The methods read and execute must return the same reply to a query. For version " + version
-                            + ", read returned " + FieldText.of(readReply) + " and execute returned "
-                            + FieldText.of(executedReply) + ".");
-        }
-        if (readReply.getError() != ErrorCode.OK || !readReply.hasConfig()) {
-            throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    situation + "A query for "
-                            + (version == ConfigCommands.LATEST ? "the latest version" : "version " + version)
-                            + " must return this version, but it returned " + FieldText.of(readReply) + ".");
-        }
+        require(
+                readReply.equals(executedReply),
+                Property.PROTOCOL,
+                () -> Text.of("config.read-differs", version, FieldText.of(readReply), FieldText.of(executedReply)));
+        require(
+                readReply.getError() == ErrorCode.OK && readReply.hasConfig(),
+                Property.CONFIG_HISTORY,
+                () -> Text.sentences(
+                        situation,
+                        Text.of(
+                                "config.version-not-returned",
+                                CommandRules.describeVersion(version),
+                                FieldText.of(readReply))));
         return ConfigReplies.configIn(readReply);
     }
 
@@ -110,9 +112,7 @@ final class ApplicationUnderTest {
         try {
             return ConfigReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    "The application returned bytes that are not an encoded ConfigReply: " + reply + ".");
+            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-result", reply));
         }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
@@ -21,6 +23,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.tests.ConfigTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
 import java.util.ArrayList;
@@ -67,12 +70,15 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             ConfigCommand query = withBucketCount(ConfigCommands.query(version), nBuckets);
             ConfigReply executedReply = parse(execute(query).reply());
             ConfigReply read = parse(application.read(query, state));
-            Violation.unless(
+            require(
                     read.equals(executedReply),
                     Property.PROTOCOL,
-                    () -> "The methods read and execute of " + name + " must return the same reply to "
-                            + CommandRules.describe(query) + ", but read returned " + describe(read)
-                            + " and execute returned " + describe(executedReply));
+                    () -> Text.of(
+                            "config.read-and-execute-differ",
+                            name,
+                            CommandRules.describe(query),
+                            describe(read),
+                            describe(executedReply)));
             return read;
         }
     }
@@ -115,9 +121,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             checkAllVersions();
         } catch (WrongNumberOfBucketsException e) {
             throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    "A server with " + nBuckets + " buckets has stopped (" + e.getMessage()
-                            + "), although the first Join, Leave or Move does not contain another number of buckets");
+                    Property.CONFIG_HISTORY, Text.of("config.stopped-without-cause", nBuckets, e.getMessage()));
         }
     }
 
@@ -136,22 +140,22 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         } else if (step instanceof ConfigStep.QueryNumber query) {
             query(n1, query.version());
         } else if (step instanceof ConfigStep.QueryWithOtherBucketCount) {
-            record("n1 executes a Query, received by a server with " + (nBuckets + 1) + " buckets.");
+            record(Text.of("config.executes-query", n1.name, nBuckets + 1));
             n1.execute(withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1));
         } else if (step instanceof ConfigStep.CatchUp catchUp) {
             catchUp(catchUp.commands());
         } else if (step instanceof ConfigStep.Restart restart) {
             Server server = restart.server().from(List.of(n1, n2));
-            record(server.name + " restarts.");
+            record(Text.of("config.restarts", server.name));
             server.restart(server.state.snapshot());
-            expectLatest(server, "has restarted");
+            expectLatest(server, Text.of("config.wrong-after-restart", server.name));
         } else if (step instanceof ConfigStep.InstallSnapshot) {
-            record("n2 installs a snapshot of n1.");
+            record(Text.of("config.installs-snapshot"));
             n2.install(n1.state.snapshot());
             n2.executedCount = n1.executedCount;
-            expectLatest(n2, "has installed a snapshot");
+            expectLatest(n2, Text.of("config.wrong-after-snapshot", n2.name));
         } else {
-            throw new IllegalArgumentException("unknown step: " + step);
+            throw new IllegalStateException("unknown step: " + step);
         }
     }
 
@@ -164,10 +168,9 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
 
     private void change(ConfigCommand command, int bucketsOfReceiver) {
         ConfigCommand logged = withBucketCount(command, bucketsOfReceiver);
-        String description = CommandRules.describe(command)
-                + (bucketsOfReceiver == nBuckets
-                        ? ""
-                        : " (received by a server with " + bucketsOfReceiver + " buckets)");
+        Text description = bucketsOfReceiver == nBuckets
+                ? CommandRules.describe(command)
+                : Text.of("config.received-with", CommandRules.describe(command), bucketsOfReceiver);
         boolean isCommand = command.getCommandCase() != ConfigCommand.CommandCase.COMMAND_NOT_SET;
         if (isCommand && fixedBucketCount.orElse(bucketsOfReceiver) != nBuckets) {
             expectStop(logged, description);
@@ -176,70 +179,66 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         fixedBucketCount = isCommand ? Optional.of(nBuckets) : fixedBucketCount;
         ExecutionResult result = n1.execute(logged);
         ConfigReply reply = parse(result.reply());
-        record("n1 executes " + description + " and replies " + describe(reply) + ".");
+        record(Text.of("config.executes", n1.name, description, describe(reply)));
         log.add(new ExecutedCommand(logged, reply));
         n1.executedCount++;
-        Violation.unless(
+        require(
                 result.isRecorded() || !isCommand,
                 Property.EXACTLY_ONCE,
-                () -> "The reply to " + description + " must be recorded in the client's session, but is not");
+                () -> Text.of("config.reply-not-recorded", description));
         Config before = versions.get(versions.size() - 1);
-        Optional<String> whyInvalid = isCommand && bucketsOfReceiver != nBuckets
-                ? Optional.of("the number of buckets has been fixed at " + nBuckets)
+        Optional<Text> whyInvalid = isCommand && bucketsOfReceiver != nBuckets
+                ? Optional.of(Text.of("config.count-is-fixed", nBuckets))
                 : CommandRules.whyInvalid(before, command);
         if (whyInvalid.isPresent()) {
             expectRefused(description, whyInvalid.get(), reply, isCommand ? bucketsOfReceiver : nBuckets);
         } else {
             expectNewVersion(command, description, reply, before);
         }
-        expectLatest(n1, "has executed " + description);
+        expectLatest(n1, Text.of("config.wrong-after-command", n1.name, description));
     }
 
     /** Rules 4 and 6 of step 3C: a server must stop if the first command has a different number of buckets. */
-    private void expectStop(ConfigCommand command, String description) {
-        Server server = new Server("another server");
+    private void expectStop(ConfigCommand command, Text description) {
+        Server server = new Server("n3");
         try {
             server.execute(command);
         } catch (WrongNumberOfBucketsException e) {
-            record("A server with " + nBuckets + " buckets stops, because the first command is " + description + ".");
+            record(Text.of("config.stops", nBuckets, description));
             return;
         }
         throw new Violation(
-                Property.CONFIG_HISTORY,
-                "A server with " + nBuckets + " buckets must stop with a WrongNumberOfBucketsException if the first"
-                        + " command is " + description + ", but it continued");
+                Property.CONFIG_HISTORY, Text.of("config.continued-after-first-command", nBuckets, description));
     }
 
-    private void expectRefused(String description, String why, ConfigReply reply, int bucketsOfReceiver) {
-        Violation.unless(
+    private void expectRefused(Text description, Text why, ConfigReply reply, int bucketsOfReceiver) {
+        String key = bucketsOfReceiver == nBuckets ? "config.not-refused" : "config.not-refused-for-count";
+        require(
                 reply.getError() == ErrorCode.REFUSED && !reply.getMessage().isBlank(),
                 Property.PROTOCOL,
                 Property.CONFIG_HISTORY,
-                () -> description + " is invalid, because " + why
-                        + ". It must be refused with a reason, but the reply is " + describe(reply));
-        Violation.unless(
+                () -> Text.of(key, description, why, describe(reply)));
+        require(
                 bucketsOfReceiver == nBuckets
                         || (reply.getMessage().contains(Integer.toString(nBuckets))
                                 && reply.getMessage().contains(Integer.toString(bucketsOfReceiver))),
                 Property.CONFIG_HISTORY,
-                () -> "The reason must contain both numbers of buckets, " + nBuckets + " and " + bucketsOfReceiver
-                        + ", but it is: " + reply.getMessage());
+                () -> Text.of("config.reason-without-counts", nBuckets, bucketsOfReceiver, reply.getMessage()));
     }
 
-    private void expectNewVersion(ConfigCommand command, String description, ConfigReply reply, Config before) {
+    private void expectNewVersion(ConfigCommand command, Text description, ConfigReply reply, Config before) {
         long version = versions.size();
-        Violation.unless(
+        String key = reply.getError() == ErrorCode.OK ? "config.wrong-new-version" : "config.no-new-version";
+        require(
                 reply.getError() == ErrorCode.OK && reply.getVersion() == version,
                 reply.getError() == ErrorCode.OK ? Property.CONFIG_HISTORY : Property.PROTOCOL,
-                () -> description + " is valid and must create version " + version + ", but the reply is "
-                        + describe(reply));
+                () -> Text.of(key, description, version, describe(reply)));
         Config after = ConfigReplies.configIn(n1.query(ConfigCommands.LATEST));
         ConfigHistoryChecker.checkTransition(before, command, after);
-        Violation.unless(
+        require(
                 after.version() == version,
                 Property.CONFIG_HISTORY,
-                () -> description + " has returned version " + version
-                        + ", but the latest configuration has the version " + after.version());
+                () -> Text.of("config.reply-and-latest-differ", description, version, after.version()));
         versions.add(after);
     }
 
@@ -252,33 +251,35 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             ExecutedCommand next = log.get(n2.executedCount);
             ConfigReply reply = parse(n2.execute(next.command()).reply());
             n2.executedCount++;
-            record("n2 executes " + CommandRules.describe(next.command()) + ", too.");
-            Violation.unless(
+            record(Text.of("config.executes-too", n2.name, CommandRules.describe(next.command())));
+            require(
                     reply.equals(next.reply()),
                     Property.DETERMINISM,
-                    () -> "n2 replies " + describe(reply) + " to " + CommandRules.describe(next.command())
-                            + ", but the reply of n1 was " + describe(next.reply()));
+                    () -> Text.of(
+                            "config.replies-differ",
+                            describe(reply),
+                            CommandRules.describe(next.command()),
+                            describe(next.reply())));
         }
         if (n2.executedCount == n1.executedCount) {
-            expectLatest(n2, "has executed the same commands as n1");
+            expectLatest(n2, Text.of("config.wrong-after-catch-up", n2.name));
         }
     }
 
     // ==== Queries ====================================================================================================
 
     /** Checks the latest configuration of a server, unless the server lags. */
-    private void expectLatest(Server server, String event) {
+    private void expectLatest(Server server, Text cause) {
         if (server.executedCount < n1.executedCount) {
             return;
         }
         Config latest = versions.get(versions.size() - 1);
         ConfigReply reply = server.query(ConfigCommands.LATEST);
-        Violation.unless(
+        require(
                 reply.hasConfig() && ConfigReplies.configIn(reply).equals(latest),
                 server == n1 ? Property.CONFIG_HISTORY : Property.DETERMINISM,
                 server == n1 ? Property.DETERMINISM : Property.CONFIG_HISTORY,
-                () -> server.name + " " + event + ". Then the latest configuration must be " + ConfigJson.write(latest)
-                        + ", but is " + describe(reply));
+                () -> Text.sentences(cause, Text.of("config.wrong-latest", ConfigJson.write(latest), describe(reply))));
     }
 
     /** Queries a version and checks the reply (rule 6 of step 3B, and rule 1 of step 3C). */
@@ -287,17 +288,21 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         boolean exists = version >= -1 && version < versions.size();
         if (exists) {
             Config expected = versions.get(version == -1 ? versions.size() - 1 : (int) version);
-            Violation.unless(
+            require(
                     reply.hasConfig() && ConfigReplies.configIn(reply).equals(expected),
                     Property.CONFIG_HISTORY,
-                    () -> "Version " + expected.version() + " is " + ConfigJson.write(expected) + ", but " + server.name
-                            + " returns " + describe(reply));
+                    () -> Text.of(
+                            "config.wrong-version-content",
+                            expected.version(),
+                            ConfigJson.write(expected),
+                            server.name,
+                            describe(reply)));
         } else {
-            Violation.unless(
+            require(
                     reply.getError() == ErrorCode.NO_SUCH_VERSION
                             || (version < -1 && reply.getError() == ErrorCode.REFUSED),
                     Property.CONFIG_HISTORY,
-                    () -> "There is no version " + version + ", but " + server.name + " returns " + describe(reply));
+                    () -> Text.of("config.missing-version-returned", version, server.name, describe(reply)));
         }
     }
 
@@ -311,20 +316,21 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         }
     }
 
-    private static String describe(ConfigReply reply) {
+    private static Text describe(ConfigReply reply) {
         if (reply.hasConfig()) {
-            return ConfigJson.write(ConfigReplies.configIn(reply));
+            return Text.verbatim(ConfigJson.write(ConfigReplies.configIn(reply)));
         }
         return reply.getError() == ErrorCode.OK
-                ? "version " + reply.getVersion()
-                : reply.getError() + (reply.getMessage().isEmpty() ? "" : " (" + reply.getMessage() + ")");
+                ? Text.of("config.version", reply.getVersion())
+                : Text.verbatim(
+                        reply.getError() + (reply.getMessage().isEmpty() ? "" : " (" + reply.getMessage() + ")"));
     }
 
     private static ConfigReply parse(ByteString reply) {
         try {
             return ConfigReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(Property.PROTOCOL, "The reply is not an encoded ConfigReply: " + reply);
+            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-reply", reply));
         }
     }
 }

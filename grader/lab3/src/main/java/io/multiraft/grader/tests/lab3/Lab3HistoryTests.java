@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.tests.ConfigCluster.groups;
 
 import io.multiraft.config.Config;
@@ -17,6 +18,7 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.ConfigCluster;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.Graded;
+import io.multiraft.grader.text.Text;
 import io.multiraft.service.ServiceOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +37,10 @@ final class Lab3HistoryTests {
         }
         long first = client.latest().version();
         long second = client.latest().version();
-        cluster.expect(
+        cluster.require(
                 first == newest,
                 Property.CONFIG_HISTORY,
-                "Version " + newest + " is the latest, but a query returned version " + first
-                        + ", and the next one version " + second);
+                Text.of("config.wrong-latest-version", newest, first, second));
         return versions;
     }
 
@@ -60,10 +61,7 @@ final class Lab3HistoryTests {
             cluster.runMillis(20);
             cluster.restartAll();
             List<Config> after = queryAllVersions(cluster, client, newest);
-            cluster.expect(
-                    after.equals(before),
-                    Property.CONFIG_HISTORY,
-                    "All versions must be unchanged after all servers have restarted, but some of them differ");
+            cluster.require(after.equals(before), Property.CONFIG_HISTORY, Text.of("config.changed-by-restart"));
             newest = client.change(ConfigCommands.move(round, 300));
             before = queryAllVersions(cluster, client, newest);
         }
@@ -86,12 +84,10 @@ final class Lab3HistoryTests {
         long installedBefore = cluster.snapshotsInstalled();
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
-        cluster.expect(
+        cluster.require(
                 cluster.snapshotsInstalled() > installedBefore,
                 Property.SIZE_BUDGET,
-                "n" + laggingServer
-                        + " must receive a snapshot, because the others must compact their logs while it is isolated,"
-                        + " but no snapshot was installed");
+                Text.of("config.no-snapshot", "n" + laggingServer));
         for (int other : cluster.others(laggingServer)) {
             cluster.isolate(other);
             cluster.awaitLeader();
@@ -99,19 +95,17 @@ final class Lab3HistoryTests {
             // query before waiting: some leaders commit the entries of earlier terms only when they receive a query
             List<Config> after = queryAllVersions(cluster, client, newest);
             cluster.awaitAllCaughtUp();
-            cluster.expect(
+            cluster.require(
                     after.equals(before),
                     Property.CONFIG_HISTORY,
-                    "All versions must be the same on every leader, but some of them differ after n" + laggingServer
-                            + " has caught up and n" + other + " was isolated for a while");
+                    Text.of("config.changed-by-snapshot", "n" + laggingServer, "n" + other));
         }
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.raftStateBytes(node);
-            cluster.expect(
+            cluster.require(
                     bytes <= 8 * 1_000,
                     Property.SIZE_BUDGET,
-                    "n" + node + " may store at most 8000 bytes of Raft state, because it must compact its log every "
-                            + SHORT_LOG.compactAfterBytes() + " bytes, but it stores " + bytes + " bytes");
+                    Text.of("config.log-too-large", "n" + node, SHORT_LOG.compactAfterBytes(), bytes));
         }
     }
 
@@ -155,24 +149,22 @@ final class Lab3HistoryTests {
                 server.execute(command);
                 restartedServer.execute(command);
                 laggingServer.execute(command);
-                expectSameConfig(server.latest(), restartedServer.latest(), "was restarted");
-                expectSameConfig(server.latest(), laggingServer.latest(), "received a snapshot");
+                expectSameConfig(server.latest(), restartedServer.latest(), Text.of("config.server-that-restarted"));
+                expectSameConfig(server.latest(), laggingServer.latest(), Text.of("config.server-with-snapshot"));
             }
         }
     }
 
-    private static void expectSameConfig(Config expected, Config found, String event) {
-        if (!found.equals(expected)) {
-            throw new Violation(
-                    Property.DETERMINISM,
-                    Property.CONFIG_HISTORY,
-                    "A server that " + event
-                            + " must compute the same configuration as the other servers. The test called two"
-                            + " applications directly, so they are not in the trace. The latest configuration of this"
-                            + " server is " + ConfigJson.write(found) + ", and that of the other one is "
-                            + ConfigJson.write(expected)
-                            + ".");
-        }
+    private static void expectSameConfig(Config expected, Config found, Text server) {
+        require(
+                found.equals(expected),
+                Property.DETERMINISM,
+                Property.CONFIG_HISTORY,
+                () -> Text.of(
+                        "config.restored-server-differs",
+                        server.capitalized(),
+                        ConfigJson.write(found),
+                        ConfigJson.write(expected)));
     }
 
     @Graded(step = "3C", points = 5, rules = "3C.1 3C.3", runs = 3)
@@ -190,44 +182,42 @@ final class Lab3HistoryTests {
                 expectFewBytesWritten(server.state().bytesWritten(), created.size(), versionBytes);
             }
         }
-        expectAllVersions(created, server, "the server that created the versions");
+        expectAllVersions(created, server, Text.of("config.original-server"));
         expectAllVersions(
                 created,
                 ApplicationUnderTest.withState(trial, 30, server.state().snapshot()),
-                "a restarted server");
+                Text.of("config.restarted-server"));
         ApplicationUnderTest laggingServer = ApplicationUnderTest.withEmptyState(trial, 30);
         laggingServer.change(ConfigCommands.join(groups(1, 2, 3)));
         laggingServer.installSnapshot(server.state().snapshot());
-        expectAllVersions(created, laggingServer, "a server that received a snapshot");
+        expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
     }
 
     private static void expectFewBytesWritten(long written, int versions, long versionBytes) {
-        if (written > MAX_WRITE_AMPLIFICATION * versionBytes) {
-            throw new Violation(
-                    Property.SIZE_BUDGET,
-                    "The application wrote " + written + " bytes to store " + versions
-                            + " versions with a total size of " + versionBytes
-                            + " bytes. A change must write only its own version, not the earlier ones.");
-        }
+        require(
+                written <= MAX_WRITE_AMPLIFICATION * versionBytes,
+                Property.SIZE_BUDGET,
+                () -> Text.of("config.wrote-too-much", written, versions, versionBytes));
     }
 
-    private static void expectAllVersions(List<Config> created, ApplicationUnderTest server, String description) {
+    private static void expectAllVersions(List<Config> created, ApplicationUnderTest server, Text description) {
         for (Config config : created) {
             Config found = server.query(config.version());
-            if (!found.equals(config)) {
-                throw new Violation(
-                        Property.CONFIG_HISTORY,
-                        "Version " + config.version() + " is " + ConfigJson.write(config) + ", but " + description
-                                + " returned " + ConfigJson.write(found) + ".");
-            }
+            require(
+                    found.equals(config),
+                    Property.CONFIG_HISTORY,
+                    () -> Text.of(
+                            "config.stored-version-differs",
+                            config.version(),
+                            ConfigJson.write(config),
+                            description,
+                            ConfigJson.write(found)));
         }
         Config latest = server.latest();
-        if (latest.version() != created.size() - 1) {
-            throw new Violation(
-                    Property.CONFIG_HISTORY,
-                    "The latest version is " + (created.size() - 1) + ", but " + description + " returned version "
-                            + latest.version() + ".");
-        }
+        require(
+                latest.version() == created.size() - 1,
+                Property.CONFIG_HISTORY,
+                () -> Text.of("config.stored-latest-differs", created.size() - 1, description, latest.version()));
     }
 
     @Graded(step = "3C", points = 3, rules = "3C.4 3C.5 3C.6", runs = 50)
@@ -236,55 +226,49 @@ final class Lab3HistoryTests {
             ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
             boolean joined = server.execute(first).getError() == ErrorCode.OK;
             expectStops(
-                    "loads the state of a cluster with 10 buckets",
+                    Text.of("config.loads-state"),
                     () -> ApplicationUnderTest.withState(
                             trial, 20, server.state().snapshot()));
             expectStops(
-                    "receives a snapshot of a cluster with 10 buckets",
+                    Text.of("config.receives-snapshot"),
                     () -> ApplicationUnderTest.withEmptyState(trial, 20)
                             .installSnapshot(server.state().snapshot()));
             expectStops(
-                    "applies the first command of a cluster with 10 buckets",
+                    Text.of("config.applies-first-command"),
                     () -> ApplicationUnderTest.withEmptyState(trial, 20).execute(first, 10));
             ConfigReply reply = server.execute(ConfigCommands.join(groups(3)), 20);
-            if (reply.getError() != ErrorCode.REFUSED
-                    || !reply.getMessage().contains("10")
-                    || !reply.getMessage().contains("20")) {
-                throw new Violation(
-                        Property.CONFIG_HISTORY,
-                        "A cluster with 10 buckets must refuse a command that was received by a server with 20 buckets,"
-                                + " and the reason must contain both numbers. The reply was " + reply.getError() + " ("
-                                + reply.getMessage() + ").");
-            }
-            if (server.latest().version() != (joined ? 1 : 0)) {
-                throw new Violation(
-                        Property.CONFIG_HISTORY,
-                        "A refused command must create no version, so the latest version must be " + (joined ? 1 : 0)
-                                + ", but it is "
-                                + server.latest().version() + ".");
-            }
+            require(
+                    reply.getError() == ErrorCode.REFUSED && namesBothCounts(reply.getMessage()),
+                    Property.CONFIG_HISTORY,
+                    () -> Text.of("config.other-count-not-refused", reply.getError(), reply.getMessage()));
+            require(
+                    server.latest().version() == (joined ? 1 : 0),
+                    Property.CONFIG_HISTORY,
+                    () -> Text.of(
+                            "config.refusal-changed-version",
+                            joined ? 1 : 0,
+                            server.latest().version()));
             ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));
         }
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.BUCKET_COUNTS));
     }
 
-    private static void expectStops(String action, Runnable runnable) {
+    private static boolean namesBothCounts(String message) {
+        return message.contains("10") && message.contains("20");
+    }
+
+    private static void expectStops(Text action, Runnable runnable) {
         try {
             runnable.run();
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            if (message.contains("10") && message.contains("20")) {
-                return;
-            }
-            throw new Violation(
+            require(
+                    namesBothCounts(message),
                     Property.CONFIG_HISTORY,
-                    "A server with 20 buckets that " + action + " must stop with a message that contains both numbers."
-                            + " The message was: " + message);
+                    () -> Text.of("config.stop-without-counts", action, message));
+            return;
         }
-        throw new Violation(
-                Property.CONFIG_HISTORY,
-                "A server with 20 buckets that " + action
-                        + " must stop with a WrongNumberOfBucketsException, but it continued.");
+        throw new Violation(Property.CONFIG_HISTORY, Text.of("config.server-continued", action));
     }
 
     @Graded(

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import io.multiraft.config.Config;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.BalanceChecker;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.Graded;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -16,24 +18,26 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Tests the rebalancer, a pure function of two arguments: the owner of each bucket, and the set of groups. */
 final class Lab3RebalanceTests {
 
-    private static List<Long> rebalanceAndCheck(
-            Rebalancer rebalancer, List<Long> before, Set<Long> gids, String description) {
+    private static List<Long> rebalanceAndCheck(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
         List<Long> beforeCopy = List.copyOf(before);
         Set<Long> gidsCopy = Set.copyOf(gids);
         List<Long> after = rebalancer.rebalance(before, gids);
-        if (!beforeCopy.equals(before) || !gidsCopy.equals(gids)) {
-            throw new Violation(Property.DETERMINISM, description + ": the rebalancer modified its arguments.");
-        }
-        if (after == null || after.stream().anyMatch(Objects::isNull)) {
-            throw new Violation(
-                    Property.CONFIG_BALANCE, description + ": the result is null or contains null: " + after + ".");
-        }
-        BalanceChecker.check(beforeCopy, gidsCopy, after, description);
+        UnaryOperator<Text> inContext = problem -> Text.of("config.wrong-rebalancing", action, problem);
+        require(
+                beforeCopy.equals(before) && gidsCopy.equals(gids),
+                Property.DETERMINISM,
+                () -> inContext.apply(Text.of("config.arguments-modified")));
+        require(
+                after != null && after.stream().noneMatch(Objects::isNull),
+                Property.CONFIG_BALANCE,
+                () -> inContext.apply(Text.of("config.null-result", after)));
+        BalanceChecker.check(beforeCopy, gidsCopy, after, inContext);
         return after;
     }
 
@@ -63,14 +67,14 @@ final class Lab3RebalanceTests {
                 List<Long> owners = unassignedBuckets(buckets);
                 for (int groups = 1; groups <= 12; groups++) {
                     owners = rebalanceAndCheck(
-                            rebalancer, owners, gids(base + 1, groups), "Group " + (base + groups) + " joins");
+                            rebalancer, owners, gids(base + 1, groups), Text.of("config.group-joins", base + groups));
                 }
                 for (int groups = 11; groups >= 0; groups--) {
                     owners = rebalanceAndCheck(
                             rebalancer,
                             owners,
                             gids(base + 1 + (12 - groups) / 2, groups),
-                            "A group leaves, " + groups + " remain");
+                            Text.of("config.group-leaves", groups));
                 }
             }
         }
@@ -96,12 +100,10 @@ final class Lab3RebalanceTests {
             int choices = random.chancePermille(800) ? favouredCount : possibleOwners.size();
             owners.add(unboxed(possibleOwners.get(random.nextInt(choices))));
         }
-        rebalanceAndCheck(
-                trial.rebalancer(),
-                owners,
-                gids,
-                "Rebalancing " + buckets + " buckets over "
-                        + (gids.size() <= 8 ? "the groups " + gids : gids.size() + " groups"));
+        Text action = gids.size() <= 8
+                ? Text.of("config.rebalancing-over-groups", buckets, Text.list(gids))
+                : Text.of("config.rebalancing-over-many", buckets, gids.size());
+        rebalanceAndCheck(trial.rebalancer(), owners, gids, action);
     }
 
     @Graded(step = "3A", points = 6, rules = "3A.4", runs = 60)
@@ -124,7 +126,8 @@ final class Lab3RebalanceTests {
                     random.chancePermille(200) ? Config.UNASSIGNED : unboxed(gids.get(random.nextInt(gids.size()))));
         }
         Rebalancer rebalancer = trial.rebalancer();
-        List<Long> first = List.copyOf(rebalanceAndCheck(rebalancer, owners, new LinkedHashSet<>(gids), "Rebalancing"));
+        Text action = Text.of("config.rebalancing");
+        List<Long> first = List.copyOf(rebalanceAndCheck(rebalancer, owners, new LinkedHashSet<>(gids), action));
         for (int i = 0; i < 6; i++) {
             Collections.shuffle(gids, shuffleRandom);
             // a new rebalancer must compute the same result as one that has been used before
@@ -132,17 +135,12 @@ final class Lab3RebalanceTests {
                     random.chancePermille(500) ? rebalancer : trial.rebalancer(),
                     owners,
                     new LinkedHashSet<>(gids),
-                    "Rebalancing");
-            if (!again.equals(first)) {
-                throw new Violation(
-                        Property.DETERMINISM,
-                        "The result must not depend on the order of the groups or on earlier calls, because all config"
-                                + " servers must agree. For the same groups and owners, the rebalancer returned "
-                                + first
-                                + " and later " + again + ", with the groups in the order " + gids + ".");
-            }
-            rebalanceAndCheck(
-                    rebalancer, first, Set.copyOf(gids.subList(0, 1 + random.nextInt(gids.size()))), "Rebalancing");
+                    action);
+            require(
+                    again.equals(first),
+                    Property.DETERMINISM,
+                    () -> Text.of("config.result-varies", first, again, gids));
+            rebalanceAndCheck(rebalancer, first, Set.copyOf(gids.subList(0, 1 + random.nextInt(gids.size()))), action);
         }
     }
 
@@ -150,30 +148,24 @@ final class Lab3RebalanceTests {
     void thereCanBeMoreGroupsThanBucketsOrNoGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
         for (int buckets : new int[] {1, 3, 10}) {
-            List<Long> owners = rebalanceAndCheck(rebalancer, unassignedBuckets(buckets), gids(1, 2), "2 groups join");
+            List<Long> owners = rebalanceAndCheck(
+                    rebalancer, unassignedBuckets(buckets), gids(1, 2), Text.of("config.groups-join", 2));
+            owners = rebalanceAndCheck(rebalancer, owners, gids(1, buckets + 1), Text.of("config.one-group-more"));
+            owners =
+                    rebalanceAndCheck(rebalancer, owners, gids(1, 3 * buckets + 5), Text.of("config.many-groups-more"));
             owners = rebalanceAndCheck(
-                    rebalancer, owners, gids(1, buckets + 1), "Groups join until there is one more group than buckets");
-            owners = rebalanceAndCheck(
-                    rebalancer,
-                    owners,
-                    gids(1, 3 * buckets + 5),
-                    "Groups join until there are many more groups than buckets");
-            owners = rebalanceAndCheck(
-                    rebalancer,
-                    owners,
-                    gids(buckets, 2 * buckets + 6),
-                    "Groups leave, but there are still more groups than buckets");
-            owners = rebalanceAndCheck(rebalancer, owners, Set.of(), "All groups leave");
-            rebalanceAndCheck(rebalancer, owners, gids(900, 1), "A group joins after all groups have left");
+                    rebalancer, owners, gids(buckets, 2 * buckets + 6), Text.of("config.still-more-groups"));
+            owners = rebalanceAndCheck(rebalancer, owners, Set.of(), Text.of("config.all-groups-leave"));
+            rebalanceAndCheck(rebalancer, owners, gids(900, 1), Text.of("config.first-group-again"));
         }
     }
 
     @Graded(step = "3A", points = 5, rules = "3A.6", runs = 1)
     void manyBucketsAreBalancedOverManyGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
-        List<Long> owners =
-                rebalanceAndCheck(rebalancer, unassignedBuckets(Config.MAX_BUCKETS), gids(1, 999), "999 groups join");
-        owners = rebalanceAndCheck(rebalancer, owners, gids(1, 1_000), "Group 1000 joins");
-        rebalanceAndCheck(rebalancer, owners, gids(501, 500), "500 groups leave");
+        List<Long> owners = rebalanceAndCheck(
+                rebalancer, unassignedBuckets(Config.MAX_BUCKETS), gids(1, 999), Text.of("config.groups-join", 999));
+        owners = rebalanceAndCheck(rebalancer, owners, gids(1, 1_000), Text.of("config.group-joins", 1_000));
+        rebalanceAndCheck(rebalancer, owners, gids(501, 500), Text.of("config.groups-leave", 500));
     }
 }

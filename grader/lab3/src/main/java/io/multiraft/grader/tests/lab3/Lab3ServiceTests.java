@@ -23,6 +23,7 @@ import io.multiraft.grader.tests.ConfigCluster;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.PendingResult;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,11 +54,8 @@ final class Lab3ServiceTests {
         String found = ConfigJson.write(client.latest());
         String expected = "{\"Version\":6,\"Buckets\":[1,1,1,1,1,0,0,0,0,0],\"Groups\":{\"1\":[\"127.0.0.1:6088\","
                 + "\"127.0.0.1:6089\",\"127.0.0.1:6090\"]}}";
-        cluster.expect(
-                found.equals(expected),
-                Property.CONFIG_HISTORY,
-                "A Join without rebalancing and five Moves must create " + expected
-                        + ", but the latest configuration is " + found);
+        cluster.require(
+                found.equals(expected), Property.CONFIG_HISTORY, Text.of("config.wrong-example", expected, found));
         cluster.checkHistory(client);
     }
 
@@ -66,10 +64,10 @@ final class Lab3ServiceTests {
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
         Config initial = client.latest();
-        cluster.expect(
+        cluster.require(
                 initial.equals(Config.initial(10)),
                 Property.CONFIG_HISTORY,
-                "Version 0 must have no groups and no owners of buckets, but it is " + ConfigJson.write(initial));
+                Text.of("config.wrong-version-0", ConfigJson.write(initial)));
         List<ConfigCommand> commands = List.of(
                 ConfigCommands.join(groups(1)),
                 ConfigCommands.join(groups(2)),
@@ -88,23 +86,20 @@ final class Lab3ServiceTests {
         long version = 0;
         for (ConfigCommand command : commands) {
             long created = client.change(command);
-            cluster.expect(
+            cluster.require(
                     created == version + 1,
                     Property.CONFIG_HISTORY,
-                    "The command must create the next version, " + (version + 1) + ", but it returned version "
-                            + created);
+                    Text.of("config.not-the-next-version", version + 1, created));
             version = created;
         }
         cluster.checkHistory(client);
         for (long missing : new long[] {version + 1, version + 1000, Long.MAX_VALUE, -2, Long.MIN_VALUE}) {
             ConfigResult result = client.execute(ConfigCommands.query(missing));
-            cluster.expect(
+            cluster.require(
                     result instanceof ConfigResult.NoSuchVersion
                             || (missing < -1 && result instanceof ConfigResult.Refused),
                     Property.CONFIG_HISTORY,
-                    "A query for version " + missing + ", which does not exist, must return NO_SUCH_VERSION, but it"
-                            + " returned "
-                            + ResultText.of(result));
+                    Text.of("config.missing-version-found", missing, ResultText.of(result)));
         }
     }
 
@@ -115,52 +110,46 @@ final class Lab3ServiceTests {
         client.change(ConfigCommands.join(groups(1, 2)));
         long version = client.latest().version();
         Map<String, ConfigCommand> invalidCommands = new LinkedHashMap<>();
-        invalidCommands.put("joins a group that has already joined", ConfigCommands.join(groups(2)));
-        invalidCommands.put("joins a new group and one that has already joined", ConfigCommands.join(groups(3, 1)));
-        invalidCommands.put("joins a group with gid 0", ConfigCommands.join(groups(0)));
-        invalidCommands.put("joins a group with a negative gid", ConfigCommands.join(groups(-5)));
-        invalidCommands.put("joins no groups", ConfigCommands.join(Map.of()));
-        invalidCommands.put("joins a group without servers", ConfigCommands.join(Map.of(3L, List.of())));
+        invalidCommands.put("joined-group", ConfigCommands.join(groups(2)));
+        invalidCommands.put("new-and-joined-group", ConfigCommands.join(groups(3, 1)));
+        invalidCommands.put("join-gid-0", ConfigCommands.join(groups(0)));
+        invalidCommands.put("negative-gid", ConfigCommands.join(groups(-5)));
+        invalidCommands.put("empty-join", ConfigCommands.join(Map.of()));
+        invalidCommands.put("no-servers", ConfigCommands.join(Map.of(3L, List.of())));
         invalidCommands.put(
-                "joins a group that has the same address twice",
-                ConfigCommands.join(Map.of(3L, List.of(new Address("x:1"), new Address("x:1")))));
-        invalidCommands.put("joins a group with an empty address", join(group(3, "x:1", "")));
-        invalidCommands.put("joins a group with a blank address", join(group(3, "x:1", " ")));
-        invalidCommands.put("joins a group whose address is the Unicode space U+2003", join(group(3, "\u2003")));
+                "same-address-twice", ConfigCommands.join(Map.of(3L, List.of(new Address("x:1"), new Address("x:1")))));
+        invalidCommands.put("empty-address", join(group(3, "x:1", "")));
+        invalidCommands.put("blank-address", join(group(3, "x:1", " ")));
+        invalidCommands.put("unicode-space", join(group(3, "\u2003")));
+        invalidCommands.put("long-address", join(group(3, "x".repeat(Config.MAX_ADDRESS_LENGTH + 1))));
+        invalidCommands.put("join-twice", join(group(3, "x:1"), group(3, "y:1")));
+        invalidCommands.put("shared-address", join(group(3, "x:1"), group(4, "y:1", "x:1")));
         invalidCommands.put(
-                "joins a group with an address that is too long",
-                join(group(3, "x".repeat(Config.MAX_ADDRESS_LENGTH + 1))));
-        invalidCommands.put("joins the same group twice", join(group(3, "x:1"), group(3, "y:1")));
-        invalidCommands.put("joins two groups with the same address", join(group(3, "x:1"), group(4, "y:1", "x:1")));
-        invalidCommands.put(
-                "joins a group with an address of an existing group",
-                join(group(3, "x:1", groups(1).get(1L).get(1).text())));
-        invalidCommands.put("joins a valid group and an invalid one", join(group(3, "x:1"), group(0, "y:1")));
-        invalidCommands.put("removes the same group twice", ConfigCommands.leave(List.of(1L, 1L)));
-        invalidCommands.put("removes a group with gid 0", ConfigCommands.leave(List.of(0L)));
-        invalidCommands.put("removes a group that does not exist", ConfigCommands.leave(List.of(3L)));
-        invalidCommands.put(
-                "removes an existing group and one that does not exist", ConfigCommands.leave(List.of(1L, 3L)));
-        invalidCommands.put("removes no groups", ConfigCommands.leave(List.of()));
-        invalidCommands.put("moves a bucket to a group that does not exist", ConfigCommands.move(0, 3));
-        invalidCommands.put("moves a bucket to gid 0", ConfigCommands.move(0, 0));
-        invalidCommands.put("moves bucket 10, although the last bucket is 9", ConfigCommands.move(10, 1));
-        invalidCommands.put("moves bucket -1", ConfigCommands.move(-1, 1));
-        invalidCommands.put("contains no operation", ConfigCommand.getDefaultInstance());
-        invalidCommands.forEach((description, command) -> {
+                "used-address", join(group(3, "x:1", groups(1).get(1L).get(1).text())));
+        invalidCommands.put("partly-invalid-join", join(group(3, "x:1"), group(0, "y:1")));
+        invalidCommands.put("leave-twice", ConfigCommands.leave(List.of(1L, 1L)));
+        invalidCommands.put("leave-gid-0", ConfigCommands.leave(List.of(0L)));
+        invalidCommands.put("leave-unknown-group", ConfigCommands.leave(List.of(3L)));
+        invalidCommands.put("partly-invalid-leave", ConfigCommands.leave(List.of(1L, 3L)));
+        invalidCommands.put("empty-leave", ConfigCommands.leave(List.of()));
+        invalidCommands.put("move-to-unknown-group", ConfigCommands.move(0, 3));
+        invalidCommands.put("move-to-gid-0", ConfigCommands.move(0, 0));
+        invalidCommands.put("bucket-too-high", ConfigCommands.move(10, 1));
+        invalidCommands.put("negative-bucket", ConfigCommands.move(-1, 1));
+        invalidCommands.put("no-operation", ConfigCommand.getDefaultInstance());
+        invalidCommands.forEach((name, command) -> {
+            Text flaw = Text.of("config.flaw." + name);
             ConfigResult result = client.execute(command);
-            cluster.expect(
+            cluster.require(
                     result instanceof ConfigResult.Refused refused
                             && !refused.message().isBlank(),
                     Property.PROTOCOL,
-                    "A command that " + description + " must be refused with a reason, but the result was "
-                            + ResultText.of(result));
+                    Text.of("config.invalid-command-accepted", flaw, ResultText.of(result)));
             long latest = client.latest().version();
-            cluster.expect(
+            cluster.require(
                     latest == version,
                     Property.CONFIG_HISTORY,
-                    "A command that " + description + " must create no version, but the latest version went from "
-                            + version + " to " + latest);
+                    Text.of("config.invalid-command-created-version", flaw, version, latest));
         });
         client.change(ConfigCommands.leave(List.of(1L)));
         client.change(join(group(1, groups(1).get(1L).get(1).text()), group(3, "x:1", "\u00fc".repeat(300))));
@@ -172,41 +161,33 @@ final class Lab3ServiceTests {
     private static void checkInvalidBytesAndOversizedConfigsAreRefused(
             ConfigCluster cluster, ApplicationUnderTest server) {
         expectRefused(
-                cluster, server.execute(ByteString.copyFromUtf8("no command")), "A command that cannot be decoded");
+                cluster, server.execute(ByteString.copyFromUtf8("no-command")), "config.undecodable-command-accepted");
         int groups = 0;
         ConfigReply reply = server.execute(largeJoin(groups));
         while (reply.getError() == ErrorCode.OK && groups <= Config.MAX_ENCODED_BYTES) {
             groups += 500;
             reply = server.execute(largeJoin(groups));
         }
-        String description = "A Join of 500 more groups must succeed unless it makes the configuration too long. In"
-                + " that case, it";
-        expectRefused(cluster, reply, description);
+        expectRefused(cluster, reply, "config.large-join-not-refused");
         ConfigCommand.Builder withoutRebalance = largeJoin(groups).toBuilder();
         withoutRebalance.getJoinBuilder().setNoRebalance(true);
-        expectRefused(cluster, server.execute(withoutRebalance.build()), description);
+        expectRefused(cluster, server.execute(withoutRebalance.build()), "config.large-join-not-refused");
         int bytes = ConfigEncoding.encode(server.latest()).getSerializedSize();
-        cluster.expect(
+        cluster.require(
                 bytes <= Config.MAX_ENCODED_BYTES && bytes > Config.MAX_ENCODED_BYTES * 9 / 10,
                 Property.SIZE_BUDGET,
-                "Configurations of up to " + Config.MAX_ENCODED_BYTES
-                        + " bytes must be accepted, and longer ones must be refused, but the latest configuration has "
-                        + bytes + " bytes, and a configuration with " + (groups + 500) + " groups was refused");
+                Text.of("config.wrong-size-limit", Config.MAX_ENCODED_BYTES, bytes, groups + 500));
         Config latest = server.latest();
         expectRefused(
                 cluster,
                 server.execute(joinToReachSize(latest, Config.MAX_ENCODED_BYTES + 1)),
-                "A Join that makes the configuration one byte too long");
+                "config.too-long-join-accepted");
         ConfigReply longest = server.execute(joinToReachSize(latest, Config.MAX_ENCODED_BYTES));
-        cluster.expect(
+        cluster.require(
                 longest.getError() == ErrorCode.OK,
                 Property.PROTOCOL,
-                "A configuration of exactly " + Config.MAX_ENCODED_BYTES + " bytes is not too long, but the reply was "
-                        + longest.getError() + " with the reason \"" + longest.getMessage() + "\"");
-        expectRefused(
-                cluster,
-                server.execute(ConfigCommands.move(0, LARGE_GID)),
-                "A Move that adds an owner to a configuration of the maximum size");
+                Text.of("config.longest-refused", Config.MAX_ENCODED_BYTES, longest.getError(), longest.getMessage()));
+        expectRefused(cluster, server.execute(ConfigCommands.move(0, LARGE_GID)), "config.too-long-move-accepted");
     }
 
     /** A Join without rebalancing that makes the version after {@code latest} exactly {@code bytes} long. */
@@ -240,13 +221,15 @@ final class Lab3ServiceTests {
                 .getSerializedSize();
     }
 
-    private static void expectRefused(ConfigCluster cluster, ConfigReply reply, String description) {
-        cluster.expect(
+    private static void expectRefused(ConfigCluster cluster, ConfigReply reply, String key) {
+        cluster.require(
                 reply.getError() == ErrorCode.REFUSED && !reply.getMessage().isBlank(),
                 Property.PROTOCOL,
-                description + " must be refused with a reason, but the reply was " + reply.getError() + " with the"
-                        + " reason \""
-                        + reply.getMessage() + "\"");
+                Text.of(key, reply.getError(), reply.getMessage()));
+    }
+
+    private static Text describe(Optional<ConfigReply> reply) {
+        return reply.map(FieldText::of).map(Text::verbatim).orElse(Text.of("config.missing"));
     }
 
     private static ConfigCommand largeJoin(int existingGroups) {
@@ -289,21 +272,16 @@ final class Lab3ServiceTests {
             long version = client.latest().version() + 1;
             for (int copy = 0; copy < 3; copy++) {
                 Optional<ConfigReply> reply = cluster.call(retryingClient, leader, request, REPLY_TIMEOUT);
-                cluster.expect(
+                cluster.require(
                         reply.isPresent()
                                 && reply.get().getError() == ErrorCode.OK
                                 && reply.get().getVersion() == version,
                         Property.EXACTLY_ONCE,
-                        "Every attempt of a command must return the one version that the command creates, " + version
-                                + ", but the reply was "
-                                + reply.map(FieldText::of).orElse("missing"));
+                        Text.of("config.retry-differs", version, describe(reply)));
             }
             long latest = client.latest().version();
-            cluster.expect(
-                    latest == version,
-                    Property.EXACTLY_ONCE,
-                    "A command that is sent three times must create one version, " + version
-                            + ", but the latest version is " + latest);
+            cluster.require(
+                    latest == version, Property.EXACTLY_ONCE, Text.of("config.retry-created-version", version, latest));
         }
         checkRefusalIsFinal(cluster, client, retryingClient, sequence + 1);
     }
@@ -318,22 +296,20 @@ final class Lab3ServiceTests {
                 .build();
         for (int copy = 0; copy < 2; copy++) {
             Optional<ConfigReply> reply = cluster.call(retryingClient, cluster.awaitLeader(), request, REPLY_TIMEOUT);
-            cluster.expect(
+            cluster.require(
                     reply.isPresent() && reply.get().getError() == ErrorCode.REFUSED,
                     Property.EXACTLY_ONCE,
-                    (copy == 0
-                                    ? "A Join of a group that has already joined must be refused"
-                                    : "A Join that was refused must be refused in all later attempts")
-                            + ", but the reply was "
-                            + reply.map(FieldText::of).orElse("missing"));
+                    copy == 0
+                            ? Text.of("config.second-join-accepted", describe(reply))
+                            : Text.of("config.refusal-not-final", describe(reply)));
             if (copy == 0) {
                 client.change(ConfigCommands.leave(List.of(2L)));
             }
         }
-        cluster.expect(
+        cluster.require(
                 !client.latest().groups().containsKey(2L),
                 Property.EXACTLY_ONCE,
-                "Group 2 must not join again, because its Join was refused, but the latest configuration contains it");
+                Text.of("config.refused-group-joined", 2));
     }
 
     @Graded(step = "3B", points = 4, rules = "3B.1", runs = 5)
@@ -351,18 +327,20 @@ final class Lab3ServiceTests {
                         .submit(round == 1 ? ConfigCommands.leave(List.of(gid)) : ConfigCommands.join(groups(gid))));
             }
             cluster.await(Duration.ofSeconds(11), () -> pending.stream().allMatch(PendingResult::isDone));
-            cluster.expect(
+            cluster.require(
                     pending.stream().allMatch(each -> each.result().orElse(null) instanceof ConfigResult.Changed),
                     Property.LINEARIZABILITY,
-                    "Ten concurrent commands for different groups must all succeed, but the results were " + pending);
+                    Text.of(
+                            "config.concurrent-commands-failed",
+                            Text.list(pending.stream().map(PendingResult::text).toList())));
             Config latest = clients.get(0).latest();
-            cluster.expect(
+            cluster.require(
                     latest.groups().size() == (round == 1 ? 0 : 10),
                     Property.LINEARIZABILITY,
-                    "There must be " + (round == 1 ? 0 : 10) + " groups after ten concurrent commands, but the groups"
-                            + " are "
-                            + latest.groups().keySet() + ". Compute the next configuration when a command is applied,"
-                            + " not when it arrives.");
+                    Text.of(
+                            "config.concurrent-command-lost",
+                            round == 1 ? 0 : 10,
+                            Text.list(latest.groups().keySet())));
         }
         cluster.checkHistory(clients.get(0));
     }
@@ -384,18 +362,17 @@ final class Lab3ServiceTests {
                     .setCommand(ConfigCommands.query(ConfigCommands.LATEST))
                     .build();
             Optional<ConfigReply> reply = cluster.call(cluster.scriptedClient(), deposed, query, REPLY_TIMEOUT);
-            cluster.expect(
+            cluster.require(
                     reply.isEmpty() || reply.get().getError() != ErrorCode.OK,
                     Property.LINEARIZABILITY,
-                    "n" + deposed + ", a leader that has been deposed and does not know it, must not return a"
-                            + " configuration, because a newer one than its own exists, but it replied OK to a query");
+                    Text.of("config.deposed-leader-answered", "n" + deposed));
             cluster.rejoin(deposed);
             cluster.awaitAllCaughtUp();
             long latest = client.latest().version();
-            cluster.expect(
+            cluster.require(
                     latest == before + 1,
                     Property.LINEARIZABILITY,
-                    "Version " + (before + 1) + " is the latest, but a query returned version " + latest);
+                    Text.of("config.wrong-version-after-rejoin", before + 1, latest));
         }
         cluster.checkHistory(client);
     }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.service.State;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
@@ -43,12 +45,10 @@ final class MeasuredState implements State {
     @Override
     public void put(ByteString key, ByteString value) {
         int size = key.size() + value.size();
-        if (size > MAX_RECORD_BYTES) {
-            throw new Violation(
-                    Property.SIZE_BUDGET,
-                    "The config server wrote a record of " + size + " bytes. The limit is " + MAX_RECORD_BYTES
-                            + " bytes for a stored record. The test called the application directly, so the write is not in the trace.");
-        }
+        require(
+                size <= MAX_RECORD_BYTES,
+                Property.SIZE_BUDGET,
+                () -> Text.of("config.record-too-large", size, MAX_RECORD_BYTES));
         bytesWritten += size;
         storage.write(Durability.RELAXED, WriteBatch.put(KEYSPACE, key, value));
     }
@@ -83,13 +83,11 @@ final class MeasuredState implements State {
 
     @Override
     public void mergeSession(long scope, StoredRecord session) {
-        throw new IllegalStateException(
-                "a config server must not merge sessions: only groups that exchange buckets do so");
+        throw new IllegalStateException(Text.format("config.merged-sessions"));
     }
 
     @Override
     public void dropSessions(long scope) {
-        throw new IllegalStateException(
-                "a config server must not drop sessions: only groups that exchange buckets do so");
+        throw new IllegalStateException(Text.format("config.dropped-sessions"));
     }
 }

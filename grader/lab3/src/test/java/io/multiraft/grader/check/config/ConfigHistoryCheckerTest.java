@@ -21,13 +21,13 @@ class ConfigHistoryCheckerTest {
     @Test
     void theMessageAboutAChangedVersionNamesTheFirstDifference() {
         ConfigHistoryChecker checker = new ConfigHistoryChecker(3);
-        checker.recordServerConfig("n2", new Config(1, List.of(1L, 1L, 2L), GROUPS));
-        checker.recordServerConfig("n1", new Config(1, List.of(1L, 1L, 2L), GROUPS));
-        assertThatThrownBy(() -> checker.recordServerConfig("n3", new Config(1, List.of(1L, 2L, 2L), GROUPS)))
+        checker.recordServerConfig("n2", 1, new Config(1, List.of(1L, 1L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(1, List.of(1L, 1L, 2L), GROUPS));
+        assertThatThrownBy(() -> checker.recordServerConfig("n3", 1, new Config(1, List.of(1L, 2L, 2L), GROUPS)))
                 .hasMessage("Version 1 is not the same everywhere."
                         + " In the state of n2, bucket 1 belongs to group 1. Later, in the state"
                         + " of n3, bucket 1 belongs to group 2.");
-        assertThatThrownBy(() -> checker.recordServerConfig("n3", new Config(0, List.of(1L, 2L, 2L), GROUPS)))
+        assertThatThrownBy(() -> checker.recordServerConfig("n3", 1, new Config(0, List.of(1L, 2L, 2L), GROUPS)))
                 .hasMessageStartingWith("Version 0 is not the same everywhere."
                         + " In the initial configuration, bucket 0 belongs to no group.");
     }
@@ -39,12 +39,12 @@ class ConfigHistoryCheckerTest {
         checker.recordCall(ConfigCommands.move(0, 1)); // explains versions 2 and 4
         checker.recordCall(ConfigCommands.move(1, 2)); // explains only version 2
         checker.recordCall(ConfigCommands.move(0, 2)).recordReturn(new ConfigResult.Changed(3));
-        checker.recordServerConfig("n1", new Config(1, List.of(1L, 2L), GROUPS));
-        checker.recordServerConfig("n1", new Config(2, List.of(1L, 2L), GROUPS));
-        checker.recordServerConfig("n1", new Config(3, List.of(2L, 2L), GROUPS));
-        checker.recordServerConfig("n1", new Config(4, List.of(1L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(1, List.of(1L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(2, List.of(1L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(3, List.of(2L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(4, List.of(1L, 2L), GROUPS));
         assertThatCode(checker::checkHistory).doesNotThrowAnyException();
-        checker.recordServerConfig("n1", new Config(5, List.of(1L, 2L), GROUPS));
+        checker.recordServerConfig("n1", 1, new Config(5, List.of(1L, 2L), GROUPS));
         assertThatThrownBy(checker::checkHistory).hasMessageStartingWith("No command explains version 5.");
     }
 }
