@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -12,6 +11,7 @@ import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -36,13 +36,15 @@ final class HintCommand implements Callable<Integer> {
         HintText hint = chooseHint(progress, new TestCatalogue());
         int shown = progress.advanceHint(hint.topic(), hint.levels().size());
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Hint for " + hint.topic());
+        out.println(Text.format("report.hint-for", hint.topic()));
         for (int level = 1; level <= shown; level++) {
             TextReport.printParagraph(
-                    out, level + " of " + hint.levels().size(), hint.levels().get(level - 1));
+                    out,
+                    Text.format("report.hint-level", level, hint.levels().size()),
+                    hint.levels().get(level - 1));
         }
         if (shown < hint.levels().size()) {
-            out.println("For the next hint, enter the same command again.");
+            out.println(Text.format("report.next-hint"));
         }
         return ExitCode.OK;
     }
@@ -50,31 +52,21 @@ final class HintCommand implements Callable<Integer> {
     private HintText chooseHint(ProgressFile progress, TestCatalogue catalogue) {
         Optional<LastFailure> failure = progress.lastFailure().filter(last -> last.property() != null);
         if (targets.isEmpty()) {
-            return failure.map(HintCommand::hint)
+            return failure.map(progress::hintFor)
                     .orElseGet(() -> HintText.forStep(LabHome.path(), currentStep(progress, catalogue)));
         }
         List<TestCase> tests = catalogue.select(targets);
         String step = tests.get(0).step();
         if (tests.size() > 1) {
             return failure.filter(last -> last.step().equals(step))
-                    .map(HintCommand::hint)
+                    .map(progress::hintFor)
                     .orElseGet(() -> HintText.forStep(LabHome.path(), step));
         }
         TestCase test = tests.get(0);
         return failure.filter(last -> last.test().equals(test.name()))
-                .map(HintCommand::hint)
-                .or(() -> progress.violatedProperty(test.name()).map(property -> hint(progress, test, property)))
+                .map(progress::hintFor)
+                .or(() -> progress.hintFor(test))
                 .orElseGet(() -> HintText.forStep(LabHome.path(), step));
-    }
-
-    private static HintText hint(LastFailure failure) {
-        return HintText.forFailure(
-                LabHome.path(), failure.property(), failure.step(), failure.test(), failure.title(), failure.message());
-    }
-
-    private static HintText hint(ProgressFile progress, TestCase test, Property violated) {
-        String message = progress.failureMessage(test.name());
-        return HintText.forFailure(LabHome.path(), violated, test.step(), test.name(), test.title(), message);
     }
 
     /** The step {@code name}, or the current step if {@code name} is null. */
@@ -86,6 +78,7 @@ final class HintCommand implements Callable<Integer> {
     private static String currentStep(ProgressFile progress, TestCatalogue catalogue) {
         return progress.currentStep(catalogue.all())
                 .map(StepProgress::step)
-                .orElseGet(() -> LabStep.ALL.get(LabStep.ALL.size() - 1).name());
+                .orElseGet(
+                        () -> LabStep.REQUIRED.get(LabStep.REQUIRED.size() - 1).name());
     }
 }

@@ -2,7 +2,7 @@
 package io.multiraft.grader.cli;
 
 import com.google.common.base.Strings;
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
@@ -53,7 +53,7 @@ final class ProgressLine implements Grading.Progress {
     }
 
     @Override
-    public void failed(TestCase test, Property property, String message) {
+    public void failed(TestCase test, Finding finding) {
         failed.add(test);
     }
 

@@ -3,12 +3,14 @@ package io.multiraft.grader.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +46,12 @@ class ProgressFileTest {
     private static GradeReport.Test result(TestCase test, Status status) {
         GradeReport.Failure failure = status == Status.PASSED
                 ? null
-                : new GradeReport.Failure(
-                        Property.VOTE_ONCE, "raft", "facts", null, null, null, "replay", 1, 1, List.of(), "hint", "");
+                : GradeReport.Failure.of(
+                        new Finding(Property.CRASH, Text.of("run.out-of-memory")),
+                        "raft",
+                        GradeReport.Failure.Run.NONE,
+                        Text.verbatim("hint"),
+                        "handout");
         long earned = status == Status.PASSED ? test.points() : 0;
         return new GradeReport.Test(
                 test.name(),
@@ -128,6 +134,19 @@ class ProgressFileTest {
         assertThat(kept).map(LastFailure::implementation).contains(MINE);
         new ProgressFile(home).recordFailure(report("mine", List.of(result(first, Status.PASSED))), MINE);
         assertThat(new ProgressFile(home).lastFailure()).isEmpty();
+    }
+
+    @Test
+    void theHintOfAFailureIsRememberedUnlessALaterReleaseHasDroppedIt() throws IOException {
+        TestCase test = testsOf("1A").get(0);
+        new ProgressFile(home).recordResults(report("mine", List.of(result(test, Status.FAILED))));
+        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().levels())
+                .startsWith(Text.format("hints.out-of-memory.question"));
+
+        Path file = home.resolve(".lab/progress.json");
+        Files.writeString(file, Files.readString(file).replace("hints.out-of-memory", "hints.dropped"));
+        assertThat(new ProgressFile(home).hintFor(test).orElseThrow().levels())
+                .startsWith(Text.format("hints.crash.question"));
     }
 
     @Test

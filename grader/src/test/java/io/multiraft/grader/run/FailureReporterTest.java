@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -39,8 +40,8 @@ class FailureReporterTest {
                 new RunTotals(1, 0, 0, 0, Map.of()),
                 Property.CRASH,
                 List.of(),
-                "n1 threw an exception.",
-                new RunOutcome.LastRun(new RunInput.Seed(seed), 0, 0, List.of()));
+                Text.verbatim("n1 threw an exception."),
+                new RunOutcome.LastRun(new RunInput.Seed(seed), 0, 0, true, List.of()));
     }
 
     @Test

@@ -150,7 +150,7 @@ class IsolationTest {
         assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
                 .isFalse();
         assertThat(replayed.isOverInputLimit()).isTrue();
-        assertThat(replayed.problem()).contains("the servers have read too much");
+        assertThat(replayed.problem().map(Object::toString)).contains("the servers have read too much");
     }
 
     /** The reference Raft, whose servers pass their context to {@code beforeStart} before they start. */
@@ -290,8 +290,8 @@ class IsolationTest {
         assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
                 .isFalse();
         assertThat(replayed.problem())
-                .hasValueSatisfying(
-                        problem -> assertThat(problem).contains("not of the type java.util.List<java.lang.Long>"));
+                .hasValueSatisfying(problem ->
+                        assertThat(problem.toString()).contains("not of the type java.util.List<java.lang.Long>"));
     }
 
     @Test

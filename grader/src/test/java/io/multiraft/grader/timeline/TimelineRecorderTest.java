@@ -12,6 +12,7 @@ import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
 import io.multiraft.node.Address;
@@ -93,16 +94,19 @@ class TimelineRecorderTest {
     }
 
     @Test
-    void aVoteMentionedInTheViolationIsAKeyEvent() {
+    void aVoteOfTheServerAndTermOfTheFindingIsAKeyEvent() {
         runGroup();
         Timeline passed = recorder.finish(Optional.empty());
         int vote = indexOfMark(passed, "vote");
         String voter = passed.lanes().get(passed.events().get(vote).lane).name();
 
-        Timeline failed = recorder.finish(
-                Optional.of(new Violation(Property.VOTE_ONCE, voter + " voted for somebody else in term 1.")));
+        Timeline failed =
+                recorder.finish(Optional.of(new Violation(Property.VOTE_ONCE, Text.of("page.votes", voter, 1))));
         assertThat(failed.keyEvents()).contains(vote);
         assertThat(failed.events().get(failed.events().size() - 1).kind).isEqualTo("end");
+        assertThat(failed.events().get(failed.events().size() - 1).cause)
+                .as("no event has thrown the violation")
+                .isNull();
     }
 
     @Test

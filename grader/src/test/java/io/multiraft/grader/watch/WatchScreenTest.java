@@ -3,12 +3,14 @@ package io.multiraft.grader.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,20 +51,17 @@ class WatchScreenTest {
     }
 
     private static GradeReport.Test failed(TestCase test, String message) {
-        GradeReport.Failure failure = new GradeReport.Failure(
-                Property.VOTE_ONCE,
+        GradeReport.Failure failure = GradeReport.Failure.of(
+                votedTwice(message),
                 "raft",
-                message,
+                new GradeReport.Failure.Run(1, 1, true, List.of(), null, null, ".lab/failures/page.html", "replay"),
                 null,
-                null,
-                ".lab/failures/page.html",
-                "replay",
-                1,
-                1,
-                List.of(),
-                "hint",
                 "");
         return result(test, Status.FAILED, failure);
+    }
+
+    private static Finding votedTwice(String message) {
+        return new Finding(Property.VOTE_ONCE, Text.verbatim(message));
     }
 
     private String text() {
@@ -71,7 +70,7 @@ class WatchScreenTest {
 
     @Test
     void theFirstFailureStaysOnTheScreen() {
-        screen.failed(TESTS.get(0), Property.VOTE_ONCE, "n1 voted twice");
+        screen.failed(TESTS.get(0), votedTwice("n1 voted twice"));
         assertThat(text()).contains("FAILED", TESTS.get(0).title(), "n1 voted twice", "page      is being written");
         screen.finished(failed(TESTS.get(1), "another failure"));
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
@@ -111,8 +110,8 @@ class WatchScreenTest {
 
     @Test
     void unwrittenCodeIsATaskAndNotAFailure() {
-        GradeReport.Failure task =
-                GradeReport.Failure.ofMessage("1A: restart the election timer with a new random timeout");
+        GradeReport.Failure task = GradeReport.Failure.of(
+                Text.of("run.to-do", "1A", "1A: restart the election timer with a new random timeout"));
         screen.finished(result(TESTS.get(0), Status.NOT_STARTED, task));
         assertThat(text())
                 .contains(

@@ -68,10 +68,4 @@ public final class Hints {
                 .findFirst()
                 .orElseThrow();
     }
-
-    /** The hint for a failure of which only the property and the words are known. */
-    public static Hint forFailure(
-            io.multiraft.grader.check.Property property, String step, String test, String message) {
-        return forFinding(new Finding(property, io.multiraft.grader.text.Text.verbatim(message)), step, test);
-    }
 }

@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  * @param handout path of the handout in the repository
  * @param layers the layers that the lab's tests use, lowest first
  * @param classSchedules default number of random runs for each submission of a class
- * @param steps in the order in which students do them
+ * @param table the whole file
  */
 public record LabDescription(
-        String name, String handout, List<Layer> layers, long classSchedules, List<LabStep> steps) {
+        String name, String handout, List<Layer> layers, long classSchedules, JsonNode table) {
 
     /** All labs on the class path, in the order in which students do them. */
     public static final List<LabDescription> ALL = findAll();
@@ -61,9 +61,15 @@ public record LabDescription(
                 lab.required("handout").asText(),
                 strings(lab.required("layers")).map(Layer::valueOf).toList(),
                 lab.required("classSchedules").asLong(),
-                Streams.stream(lab.required("steps"))
-                        .map(step -> stepOf(lab, step))
-                        .toList());
+                lab);
+    }
+
+    /** The steps, in the order in which students do them. */
+    public List<LabStep> steps() {
+        // not created with the description, because the initialiser of LabStep reads ALL
+        return Streams.stream(table.required("steps"))
+                .map(step -> stepOf(table, step))
+                .toList();
     }
 
     private static LabStep stepOf(JsonNode lab, JsonNode step) {

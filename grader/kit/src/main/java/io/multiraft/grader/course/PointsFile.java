@@ -4,6 +4,7 @@ package io.multiraft.grader.course;
 import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Names;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -35,18 +36,15 @@ public final class PointsFile {
         properties(home.resolve(PATH)).forEach((name, points) -> {
             String test = tests.contains(name) ? name : TestNames.current(name);
             if (!tests.contains(test)) {
-                throw new IllegalArgumentException(PATH + ": there is no test " + test
-                        + Names.suggestion(test, tests.stream())
-                        + "; ./lab tests lists all names");
+                throw new IllegalArgumentException(
+                        Text.format("course.points-unknown-test", PATH, test, Names.didYouMean(test, tests.stream())));
             } else if (!points.matches("\\d{1,6}")) {
-                throw new IllegalArgumentException(PATH + ": the points of " + test
-                        + " must be a whole number below 1000000, not \"" + points + "\"");
+                throw new IllegalArgumentException(Text.format("course.points-invalid", PATH, test, points));
             }
             String otherName = namesByTest.put(test, name);
             Integer otherPoints = pointsByTest.put(test, Integer.valueOf(points));
             if (otherPoints != null && !otherPoints.equals(pointsByTest.get(test))) {
-                throw new IllegalArgumentException(PATH + ": " + otherName + " and " + name
-                        + " are the same test, but have different points; remove one of the two lines");
+                throw new IllegalArgumentException(Text.format("course.points-differ", PATH, otherName, name));
             }
         });
     }

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.config.rpc.ConfigRecord;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.BucketChange;
 import io.multiraft.grader.timeline.Timeline.Event;
+import io.multiraft.grader.timeline.Timeline.Mark;
+import io.multiraft.grader.timeline.Timeline.Owner;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.StatusReply;
@@ -27,6 +31,30 @@ final class BucketChanges {
     private final Map<Long, GroupStatus> groups = new HashMap<>();
     private final List<BucketChange> changes = new ArrayList<>();
 
+    /** The configurations that were sent in the run, by version. */
+    private final Map<Long, ConfigRecord> configurations = new TreeMap<>();
+
+    void observe(ConfigRecord configuration) {
+        configurations.putIfAbsent(configuration.getVersion(), configuration);
+    }
+
+    /** The owner of each bucket that has had a status, in each configuration. */
+    List<Owner> owners() {
+        List<Integer> buckets =
+                changes.stream().map(BucketChange::bucket).distinct().toList();
+        List<Owner> owners = new ArrayList<>();
+        configurations.forEach((version, configuration) -> {
+            for (int bucket : buckets) {
+                int position =
+                        bucket >= 0 && bucket < configuration.getBucketsCount() ? configuration.getBuckets(bucket) : -1;
+                if (position >= 0 && position <= configuration.getOwnersCount()) {
+                    owners.add(new Owner(version, bucket, position == 0 ? 0 : configuration.getOwners(position - 1)));
+                }
+            }
+        });
+        return owners;
+    }
+
     List<BucketChange> changes() {
         return changes;
     }
@@ -40,7 +68,7 @@ final class BucketChanges {
         Map<Integer, BucketState> buckets = new TreeMap<>();
         status.getBucketsList().forEach(bucket -> buckets.put(bucket.getBucket(), bucket));
         groups.put(status.getGid(), new GroupStatus(lane, appliedIndex, buckets));
-        Map<String, List<Integer>> changedBucketsByFormat = new TreeMap<>();
+        Map<String, List<Integer>> changedBucketsByMessage = new TreeMap<>();
         TreeSet<Integer> all = new TreeSet<>(before.buckets().keySet());
         all.addAll(buckets.keySet());
         for (int id : all) {
@@ -52,18 +80,14 @@ final class BucketChanges {
                 boolean lacksData =
                         old == BucketStatus.ABSENT && current == BucketStatus.SERVING && wasServedBefore(id);
                 changes.add(new BucketChange(eventIndex, id, status.getGid(), name, version));
-                changedBucketsByFormat
+                changedBucketsByMessage
                         .computeIfAbsent(
-                                lacksData ? "serves %s without waiting for the data" : textFormat(current),
-                                key -> new ArrayList<>())
+                                lacksData ? "page.serves-without-data" : messageKey(current), key -> new ArrayList<>())
                         .add(id);
             }
         }
-        changedBucketsByFormat.forEach((format, ids) -> {
-            String names =
-                    (ids.size() == 1 ? "bucket " : "buckets ") + ids.toString().replaceAll("[\\[\\]]", "");
-            event.mark(MARK, "group " + status.getGid() + " " + format.replace("%s", names));
-        });
+        changedBucketsByMessage.forEach((key, ids) -> event.marks.add(
+                new Mark(MARK, Text.format(key, status.getGid(), ids.size(), Text.list(ids)), 0, 0, 0, ids)));
     }
 
     /** Whether any group has served the bucket. If so, a group without a copy must pull the data before serving. */
@@ -76,12 +100,12 @@ final class BucketChanges {
         return bucket == null ? BucketStatus.ABSENT : bucket.getStatus();
     }
 
-    private static String textFormat(BucketStatus status) {
+    private static String messageKey(BucketStatus status) {
         return switch (status) {
-            case PULLING -> "waits for the data of %s";
-            case SERVING -> "serves %s";
-            case FROZEN -> "freezes %s";
-            default -> "no longer has %s";
+            case PULLING -> "page.waits-for-buckets";
+            case SERVING -> "page.serves-buckets";
+            case FROZEN -> "page.freezes-buckets";
+            default -> "page.drops-buckets";
         };
     }
 }

@@ -1,37 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Operation;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands of all clients, from the call to the result. */
 final class ClientOperations {
     /** Errors that do not count as results, because the client retries after them. */
     private static final Set<String> RETRIED_ERRORS = Set.of("NOT_LEADER", "TIMEOUT", "WRONG_GROUP");
 
-    private static final Pattern QUOTED = Pattern.compile("\"[^\"]{2,}\"");
-    private static final Pattern KEY = Pattern.compile("key=\"[^\"]*\"");
+    /** A string in the notation of {@link FieldText}. An argument can be a whole command in this notation. */
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
 
     /** Maximum number of operations that are shown as related to a violation. */
     private static final int MAX_RELATED = 3;
@@ -77,7 +75,8 @@ final class ClientOperations {
             CommandId key = commandId(lane, request);
             boolean isDuplicate = positions.containsKey(key);
             if (!isDuplicate || operations.get(positions.get(key)).to() != null) {
-                begin(key, lane, FieldText.of(message) + (isDuplicate ? " (sent again)" : ""), event);
+                String text = FieldText.of(message);
+                begin(key, lane, isDuplicate ? Text.format("page.sent-again", text) : text, event);
             }
         }
     }
@@ -121,32 +120,27 @@ final class ClientOperations {
     }
 
     /**
-     * The call and return events of the latest operations that are related to a violation. {@code facts}, the message
-     * of the violation, quotes keys and values; the operations that contain the most of these quotes are related. If no
-     * operation contains any, take the key of the operation that returned last: the completed operations on this key
-     * are related.
+     * The call and return events of the latest operations that have the most of the strings in {@code arguments} as
+     * their key or value; none if no operation has any.
      */
-    Set<Integer> relatedEvents(String facts) {
-        Set<String> quoted =
-                QUOTED.matcher(facts).results().map(MatchResult::group).collect(Collectors.toSet());
+    Set<Integer> relatedEvents(List<Argument> arguments) {
+        Set<String> quoted = arguments.stream()
+                .filter(argument -> argument.type() == Argument.Type.KEY || argument.type() == Argument.Type.TEXT)
+                .map(argument -> argument.value().toString())
+                .flatMap(value -> value.contains("\"")
+                        ? QUOTED.matcher(value).results().map(MatchResult::group)
+                        : Stream.of('"' + value + '"'))
+                .filter(value -> value.length() > 2)
+                .collect(Collectors.toSet());
         ToLongFunction<Operation> matchCount =
                 each -> quoted.stream().filter(each.text()::contains).count();
-        long maxMatches = operations.stream().mapToLong(matchCount).max().orElse(0);
-        List<Operation> latestFirst = new ArrayList<>(operations);
-        Collections.reverse(latestFirst);
-        Optional<Operation> lastReturned =
-                latestFirst.stream().filter(each -> each.to() != null).max(Comparator.comparing(Operation::to));
-        Predicate<Operation> isRelated = maxMatches > 0
-                ? each -> matchCount.applyAsLong(each) == maxMatches
-                : each -> each.to() != null && keyOf(each).equals(keyOf(lastReturned.get()));
-        Set<Integer> events = new TreeSet<>();
-        latestFirst.stream().filter(isRelated).limit(MAX_RELATED).forEach(each -> events.addAll(each.callAndReturn()));
-        return events;
-    }
-
-    private static String keyOf(Operation operation) {
-        Matcher matcher = KEY.matcher(operation.text());
-        return matcher.find() ? matcher.group() : "";
+        long maxMatches =
+                Math.max(1, operations.stream().mapToLong(matchCount).max().orElse(0));
+        return Lists.reverse(operations).stream()
+                .filter(each -> matchCount.applyAsLong(each) == maxMatches)
+                .limit(MAX_RELATED)
+                .flatMap(each -> each.callAndReturn().stream())
+                .collect(Collectors.toSet());
     }
 
     private void begin(Object key, int lane, String text, int event) {

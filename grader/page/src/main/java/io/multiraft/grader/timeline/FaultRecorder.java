@@ -2,15 +2,19 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Band;
-import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Turns the faults in a trace into events, and into bands that show how long each fault lasts. */
 final class FaultRecorder {
@@ -18,11 +22,16 @@ final class FaultRecorder {
     /** A fault in effect. */
     private record ActiveFault(Integer lane, String kind, String text) {}
 
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
     private final EventList events;
     private final List<Band> bands = new ArrayList<>();
 
     /** The faults in effect, with the events that began them. */
     private final Map<ActiveFault, Integer> activeFaults = new LinkedHashMap<>();
+
+    /** The latest event of each kind of line that names links. */
+    private final Map<String, Integer> eventOfLinks = new HashMap<>();
 
     FaultRecorder(EventList events) {
         this.events = events;
@@ -32,34 +41,30 @@ final class FaultRecorder {
     boolean recordIfFault(Integer lane, TraceRecord line) {
         String detail = line.detail();
         switch (line.kind()) {
-            case "crashes" -> begin(lane, "crash", "crashes");
-            case "pauses" -> begin(lane, "pause", "is paused");
-            case "resumes" -> end(lane, "pause", "resumes");
+            case "crashes" -> begin(lane, "crash", Text.format("page.crashes"));
+            case "pauses" -> begin(lane, "pause", Text.format("page.paused"));
+            case "resumes" -> end(lane, "pause", Text.format("page.resumes"));
             case "clock" -> {
-                end(lane, "clock", "has a correct clock again");
-                if (!detail.startsWith("1000 ")) {
-                    begin(lane, "clock", "has a clock with " + detail.replace(" permille", " ‰ of the correct speed"));
-                }
+                end(lane, "clock", Text.format("page.correct-clock"));
+                numberIn(detail)
+                        .filter(permille -> !permille.equals("1000"))
+                        .ifPresent(permille -> begin(lane, "clock", Text.format("page.wrong-clock", permille)));
             }
             case "disk" -> {
-                end(lane, "disk", "has a normal disk again");
-                if (!detail.equals("normal")) {
-                    begin(lane, "disk", "has a slow disk: " + detail);
-                }
+                end(lane, "disk", Text.format("page.normal-disk"));
+                numberIn(detail).ifPresent(micros -> begin(lane, "disk", Text.format("page.slow-disk", micros)));
             }
             case "noise" -> {
-                end(null, "noise", "messages are no longer lost at random");
-                if (!detail.equals("ends")) {
-                    begin(null, "noise", "messages are lost, duplicated and delayed at random");
-                }
+                end(null, "noise", Text.format("page.noise-ends"));
+                numberIn(detail).ifPresent(loss -> begin(null, "noise", Text.format("page.noise")));
             }
             case "cuts" -> {
-                addOrExtend("cut: ", detail);
+                addOrExtend(line, Text.format("page.cut", detail));
                 activeFaults.putIfAbsent(new ActiveFault(null, "cut", detail), events.current());
             }
             case "heals" -> heal(line);
-            case "holds" -> events.add(null, "fault", "some messages are delayed: " + detail);
-            case "duplicates" -> events.add(null, "fault", "some messages are duplicated: " + detail);
+            case "holds" -> events.add(null, "fault", Text.format("page.delayed", detail));
+            case "duplicates" -> events.add(null, "fault", Text.format("page.duplicated", detail));
             default -> {
                 return false;
             }
@@ -67,23 +72,29 @@ final class FaultRecorder {
         return true;
     }
 
+    /** The size of a fault; a line that ends the fault has none. */
+    private static Optional<String> numberIn(String detail) {
+        return NUMBER.matcher(detail).results().map(MatchResult::group).findFirst();
+    }
+
     private void heal(TraceRecord line) {
         if (line.node().equals("network")) {
-            addOrExtend("healed: ", line.detail());
+            addOrExtend(line, Text.format("page.healed", line.detail()));
             endAll(fault -> fault.kind.equals("cut") && fault.text.equals(line.detail()));
         } else if (activeFaults.keySet().stream().anyMatch(fault -> fault.lane == null)) {
-            events.add(null, "fault", "all faults of the network are healed");
+            events.add(null, "fault", Text.format("page.all-healed"));
             endAll(fault -> fault.lane == null);
         }
     }
 
     /** Adds an event, or extends the last one: links that are cut or healed at the same time share one event. */
-    private void addOrExtend(String prefix, String links) {
-        Event last = events.last().orElse(null);
-        if (last != null && last.lane == null && last.time == events.nowMicros() && last.name.startsWith(prefix)) {
-            last.name += ", " + links;
+    private void addOrExtend(TraceRecord line, String text) {
+        int last = events.all().size() - 1;
+        if (Objects.equals(eventOfLinks.get(line.kind()), last) && events.get(last).time == events.nowMicros()) {
+            events.get(last).name += ", " + line.detail();
         } else {
-            events.add(null, "fault", prefix + links);
+            events.add(null, "fault", text);
+            eventOfLinks.put(line.kind(), events.current());
         }
     }
 

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.check.history.Operation;
 import io.multiraft.grader.check.history.TimeFormat;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import java.nio.file.Path;
@@ -31,7 +32,17 @@ public final class HistoryTimeline {
     public static void writePage(Path file, String title, ExplainedHistory history) {
         boolean isViolated = history.operations().stream().anyMatch(ExplainedOperation::hasImpossibleResult);
         TimelinePage.Heading heading = new TimelinePage.Heading(
-                isViolated, history.verdict(), null, history.explanation(), null, null, title, List.of(), null);
+                isViolated,
+                history.verdict(),
+                null,
+                history.explanation(),
+                null,
+                null,
+                null,
+                title,
+                List.of(),
+                false,
+                null);
         TimelinePage.write(file, heading, new HistoryTimeline(history).timeline());
     }
 
@@ -39,7 +50,7 @@ public final class HistoryTimeline {
         history.operations().forEach(each -> lanes.putIfAbsent(each.client(), 0));
         List<Lane> clientLanes = new ArrayList<>();
         lanes.replaceAll((client, none) -> {
-            clientLanes.add(new Lane("client " + client, "", "client"));
+            clientLanes.add(new Lane(Text.format("page.client", client), "", "client"));
             return clientLanes.size() - 1;
         });
         addEvents();
@@ -54,7 +65,16 @@ public final class HistoryTimeline {
         List<Integer> keyEvents = Timeline.Operation.findAndMarkNonLinearizableOperation(operations, events);
         boolean hasLineNumbers = history.timeFormat() == TimeFormat.LINE_NUMBERS;
         return new Timeline(
-                clientLanes, events, List.of(), List.of(), operations, List.of(), keyEvents, 0, hasLineNumbers);
+                clientLanes,
+                events,
+                List.of(),
+                List.of(),
+                operations,
+                List.of(),
+                List.of(),
+                keyEvents,
+                0,
+                hasLineNumbers);
     }
 
     /** Adds an event for each call and each return, in their order. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -29,7 +30,7 @@ final class MessageList {
         sent.method = message.methodName();
         sent.reply = message.isReply();
         sent.sent = simulation.nowMicros();
-        sent.lost = simulation.isCut(message.from(), message.to()) ? "the connection was cut" : null;
+        sent.lost = simulation.isCut(message.from(), message.to()) ? Text.format("page.connection-cut") : null;
         numbers.put(message, messages.size());
         messages.add(sent);
     }
@@ -62,12 +63,12 @@ final class MessageList {
     private String reasonOfLoss(Message message) {
         Long arrival = arrivals.get(message);
         if (arrival == null) {
-            return "the network lost it";
+            return Text.format("page.lost");
         } else if (arrival >= simulation.nowMicros()) {
-            return "still in flight at the end of the run";
+            return Text.format("page.in-flight");
         } else if (message.isReply()) {
-            return message.to() + " was down or had restarted, or the connection was cut";
+            return Text.format("page.reply-not-received", message.to());
         }
-        return message.to() + " was down or paused, or the connection was cut";
+        return Text.format("page.request-not-received", message.to());
     }
 }

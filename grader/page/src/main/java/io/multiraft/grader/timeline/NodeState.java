@@ -7,6 +7,7 @@ import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
@@ -142,7 +143,7 @@ final class NodeState {
             return;
         }
         if (before == null || before.getConfigVersion() != shardStatus.getConfigVersion()) {
-            event.mark("config", "adopts configuration " + shardStatus.getConfigVersion());
+            event.mark("config", Text.format("page.adopts-configuration", shardStatus.getConfigVersion()));
         }
         reportedState.remove("buckets"); // so that this event shows all buckets, even if none has changed
     }
@@ -156,8 +157,8 @@ final class NodeState {
                 log.set(request.getLastLogIndex(), request.getLastLogTerm());
                 if (request.getTerm() != candidateTerm) {
                     candidateTerm = request.getTerm();
-                    vote(request.getTerm(), "itself");
-                    event.markTerm("candidate", "starts an election in term " + candidateTerm, candidateTerm);
+                    vote(request.getTerm(), Text.format("page.itself"));
+                    event.markTerm("candidate", Text.format("page.starts-election", candidateTerm), candidateTerm);
                 }
             } else if (call.method().endsWith("/AppendEntries")) {
                 AppendEntriesRequest request = AppendEntriesRequest.parseFrom(call.payload());
@@ -165,14 +166,14 @@ final class NodeState {
                 observeLeadership(event, request.getTerm());
             }
         } catch (InvalidProtocolBufferException e) {
-            event.mark("refusal", "sends an invalid message");
+            event.mark("refusal", Text.format("page.invalid-message"));
         }
     }
 
     private void observeLeadership(Event event, long term) {
         if (term != leaderTerm) {
             leaderTerm = term;
-            event.markTerm("leader", "becomes leader of term " + term, term);
+            event.markTerm("leader", Text.format("page.becomes-leader", term), term);
         }
     }
 
@@ -189,9 +190,9 @@ final class NodeState {
                 long term = request.getTerm();
                 if (RequestVoteReply.parseFrom(reply).getVoteGranted()) {
                     vote(term, candidate);
-                    event.markTerm("vote", "votes for " + candidate + " in term " + term, term);
+                    event.markTerm("vote", Text.format("page.votes", candidate, term), term);
                 } else {
-                    event.markTerm("refusal", "does not vote for " + candidate + " in term " + term, term);
+                    event.markTerm("refusal", Text.format("page.refuses-vote", candidate, term), term);
                 }
             } else if (cause.method().endsWith("/AppendEntries")) {
                 AppendEntriesRequest request = AppendEntriesRequest.parseFrom(cause.payload());
@@ -199,11 +200,11 @@ final class NodeState {
                     describeConflict(event, request);
                     log.addEntries(request);
                 } else {
-                    event.mark("refusal", "replies false to " + cause.from());
+                    event.mark("refusal", Text.format("page.replies-false", cause.from()));
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            event.mark("refusal", "sends an invalid reply");
+            event.mark("refusal", Text.format("page.invalid-reply"));
         }
     }
 
@@ -215,7 +216,7 @@ final class NodeState {
             if (term != null && term != entry.getTerm()) {
                 event.markEntries(
                         "truncate",
-                        "replaces entry " + index + " of term " + term + " by one of term " + entry.getTerm(),
+                        Text.format("page.replaces-entry", index, term, entry.getTerm()),
                         index,
                         Long.MAX_VALUE);
                 return;
@@ -226,9 +227,12 @@ final class NodeState {
     private static void observeReport(Event event, NodeEffect.Report report) {
         if (report.kind().equals("installed")) {
             event.markEntries(
-                    "snapshot", "installs a snapshot up to entry " + report.number(), 1, Math.max(1, report.number()));
+                    "snapshot",
+                    Text.format("page.installs-snapshot", report.number()),
+                    1,
+                    Math.max(1, report.number()));
         } else if (report.kind().equals("compacted")) {
-            event.markEntries("compact", "compacts its log up to entry " + report.number(), 1, report.number());
+            event.markEntries("compact", Text.format("page.compacts", report.number()), 1, report.number());
         }
     }
 
@@ -241,12 +245,11 @@ final class NodeState {
             log.set(index, accepted.get().term());
             event.markEntries(
                     "append",
-                    "accepts " + name + " as entry " + index + " of term "
-                            + accepted.get().term(),
+                    Text.format("page.accepts", name, index, accepted.get().term()),
                     index,
                     index);
         } else {
-            event.mark("ignored", "is not the leader, so it rejects " + name);
+            event.mark("ignored", Text.format("page.rejects", name));
         }
     }
 
@@ -258,11 +261,11 @@ final class NodeState {
         if (status.getRole() == ServerRole.LEADER && term != leaderTerm) {
             observeLeadership(event, term);
         } else if (status.getRole() == ServerRole.FOLLOWER && before.getRole() != ServerRole.FOLLOWER) {
-            event.markTerm("follower", "becomes a follower in term " + term, term);
+            event.markTerm("follower", Text.format("page.becomes-follower", term), term);
         } else if (term < before.getTerm()) {
-            event.markTerm("term", "goes back from term " + before.getTerm() + " to term " + term, term);
+            event.markTerm("term", Text.format("page.term-falls", before.getTerm(), term), term);
         } else if (term > before.getTerm() && !isElection && before.getTerm() > 0) {
-            event.markTerm("term", "adopts term " + term, term);
+            event.markTerm("term", Text.format("page.adopts-term", term), term);
         }
         describeLogChanges(event, before);
         if (status.getCommitIndex() > before.getCommitIndex()) {
@@ -274,7 +277,7 @@ final class NodeState {
         } else if (status.getCommitIndex() < before.getCommitIndex()) {
             event.markEntries(
                     "truncate",
-                    "commitIndex falls to " + status.getCommitIndex(),
+                    Text.format("page.commit-falls", status.getCommitIndex()),
                     status.getCommitIndex() + 1,
                     before.getCommitIndex());
         }
@@ -285,7 +288,7 @@ final class NodeState {
         if (last < before.getLastIndex()) {
             event.markEntries(
                     "truncate",
-                    "removes " + entries(last + 1, before.getLastIndex()) + " from its log",
+                    Text.format("page.removes", entries(last + 1, before.getLastIndex())),
                     last + 1,
                     before.getLastIndex());
         } else if (last > before.getLastIndex()
@@ -297,13 +300,16 @@ final class NodeState {
                 log.set(last, status.getTerm());
             }
             event.markEntries(
-                    "append", "appends " + entries(before.getLastIndex() + 1, last), before.getLastIndex() + 1, last);
+                    "append",
+                    Text.format("page.appends", entries(before.getLastIndex() + 1, last)),
+                    before.getLastIndex() + 1,
+                    last);
         }
         log.limitTo(status.getFirstIndex(), last);
     }
 
     static String entries(long first, long last) {
-        return first == last ? "entry " + first : "entries " + first + " to " + last;
+        return first == last ? Text.format("page.entry", first) : Text.format("page.entries", first, last);
     }
 
     private static void describeAppliedEntries(Event event, List<NodeEffect> effects) {
@@ -314,7 +320,11 @@ final class NodeState {
         if (!indices.isEmpty()) {
             long first = indices.get(0);
             long last = indices.get(indices.size() - 1);
-            event.markEntries("apply", "applies " + entries(first, last), Math.min(first, last), Math.max(first, last));
+            event.markEntries(
+                    "apply",
+                    Text.format("page.applies", entries(first, last)),
+                    Math.min(first, last),
+                    Math.max(first, last));
         }
     }
 
@@ -324,8 +334,8 @@ final class NodeState {
         if (status != null) {
             set(event, "role", status.getRole().name().toLowerCase(Locale.ROOT));
             set(event, "currentTerm", status.getTerm());
-            set(event, "votedFor", voteTerm == status.getTerm() ? votedFor : "none known");
-            set(event, "leader", status.getLeader().isEmpty() ? "unknown" : status.getLeader());
+            set(event, "votedFor", voteTerm == status.getTerm() ? votedFor : Text.format("page.no-known-vote"));
+            set(event, "leader", status.getLeader().isEmpty() ? Text.format("page.ui.unknown") : status.getLeader());
             set(event, "commitIndex", status.getCommitIndex());
             set(event, "lastApplied", status.getLastApplied());
             set(event, "log", logText());
@@ -340,7 +350,7 @@ final class NodeState {
     }
 
     private String logText() {
-        String compacted = status.getFirstIndex() > 1 ? "compacted up to " + (status.getFirstIndex() - 1) + " " : "";
+        String compacted = status.getFirstIndex() > 1 ? Text.format("page.compacted", status.getFirstIndex() - 1) : "";
         return compacted + log.text(status.getFirstIndex(), status.getLastIndex());
     }
 
@@ -349,8 +359,10 @@ final class NodeState {
         for (BucketState bucket : shardStatus.getBucketsList()) {
             text.put(
                     String.valueOf(bucket.getBucket()),
-                    bucket.getStatus().name().toLowerCase(Locale.ROOT) + " (configuration " + bucket.getVersion()
-                            + ")");
+                    Text.format(
+                            "page.bucket-status",
+                            bucket.getStatus().name().toLowerCase(Locale.ROOT),
+                            bucket.getVersion()));
         }
         return text;
     }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.harness.ClientEvent;
@@ -11,6 +16,7 @@ import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
@@ -24,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Records the events of one {@link Simulation} and builds a {@link Timeline} from them. Each node has a <i>lane</i>:
@@ -83,6 +91,9 @@ final class SimulationRecorder implements RunRecorder {
     /** The index of the event in which a node crashed, by lane. Contains only nodes that are down. */
     private final Map<Integer, Integer> crashEventByLane = new HashMap<>();
 
+    /** For each event of the simulation, the events whose messages were sent in it, perhaps after waiting for the disk. */
+    private final SetMultimap<Long, Integer> sendersByNumber = LinkedHashMultimap.create();
+
     /** Set by {@link #beforeHandler} and read by {@link #afterHandler}. */
     private NodeEvent nodeEventInProgress;
 
@@ -120,11 +131,11 @@ final class SimulationRecorder implements RunRecorder {
 
     private void recordStart(int lane, SimNode node) {
         boolean isRestart = node.incarnation() > 1;
-        Event event = events.add(lane, "start", isRestart ? "restarts" : "starts");
+        Event event = events.add(lane, "start", isRestart ? Text.format("page.restarts") : Text.format("page.starts"));
         event.cause = crashEventByLane.remove(lane);
         if (isRestart) {
             event.disk = StorageDescription.of(node.currentImage());
-            event.mark("restart", "restarts with " + StorageDescription.summary(node.currentImage()));
+            event.mark("restart", Text.format("page.restarts-with", StorageDescription.summary(node.currentImage())));
         }
         faults.onNodeStarted(lane);
         nodeStates.computeIfAbsent(lane, key -> new NodeState(node)).onStart();
@@ -196,7 +207,7 @@ final class SimulationRecorder implements RunRecorder {
         SentMessage sent = new SentMessage();
         if (isScripted) {
             Optional<Integer> previousEvent = events.lastOf(from);
-            events.add(from, "send", message.methodName() + (message.isReply() ? " reply" : "")).cause =
+            events.add(from, "send", message.methodName()).cause =
                     message.isReply() ? previousEvent.orElse(null) : null;
             sent.sendingEventIndex = events.current();
         } else {
@@ -206,6 +217,7 @@ final class SimulationRecorder implements RunRecorder {
             // A failure is attributed to events.current(). Point it back to the event that produced this message, in
             // case the message violates a property.
             events.setCurrent(sent.sendingEventIndex);
+            sendersByNumber.put(simulation.eventCount(), sent.sendingEventIndex);
         }
         sent.from = from;
         sent.to = lane(message.to());
@@ -213,6 +225,9 @@ final class SimulationRecorder implements RunRecorder {
                 protocol.parse(message.method(), message.isReply(), message.payload());
         sent.text = protocol.message(message);
         sent.fields = content.map(FieldText::fields).orElse(Map.of());
+        if (content.orElse(null) instanceof ConfigReply reply && reply.hasConfig()) {
+            bucketChanges.observe(reply.getConfig());
+        }
         if (isScripted && !message.isReply()) {
             content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
@@ -271,15 +286,16 @@ final class SimulationRecorder implements RunRecorder {
         List<Lane> lanes = new ArrayList<>();
         laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
         messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
-        List<Integer> eventsThatExplainFailure =
-                thrown.map(failure -> eventsExplainingFailure(lanes, failure)).orElse(List.of());
+        Optional<Integer> cause = thrown.filter(TimelineRecorder::wasThrownByEvent)
+                .map(failure -> events.current())
+                .filter(index -> index >= 0);
+        List<Integer> eventsThatExplainFailure = thrown.map(failure -> eventsExplainingFailure(lanes, failure, cause))
+                .orElse(List.of());
         if (thrown.isPresent()) {
             String endText = thrown.get() instanceof Violation violation
-                    ? violation.property() + " is violated"
-                    : "the run has failed";
-            events.add(null, "end", endText).cause = eventsThatExplainFailure.isEmpty()
-                    ? null
-                    : eventsThatExplainFailure.get(eventsThatExplainFailure.size() - 1);
+                    ? Text.format("page.violated", violation.property())
+                    : Text.format("page.run-failed");
+            events.add(null, "end", endText).cause = cause.orElse(null);
         }
         return new Timeline(
                 lanes,
@@ -288,6 +304,7 @@ final class SimulationRecorder implements RunRecorder {
                 faults.timeSpans(),
                 operations.operations(),
                 bucketChanges.changes(),
+                bucketChanges.owners(),
                 eventsThatExplainFailure,
                 earlierSimulationCount,
                 /* hasLineNumbers= */ false);
@@ -300,15 +317,24 @@ final class SimulationRecorder implements RunRecorder {
         return new Lane(name, group, simulation.isScripted(address) ? "test" : isServer ? "server" : "client");
     }
 
-    private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown) {
+    private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown, Optional<Integer> cause) {
         Optional<ExplainedHistory> history =
                 thrown instanceof Violation violation ? violation.history() : Optional.empty();
         history.ifPresent(explained -> operations.explain(
                 explained.operations(), client -> laneNumbers.get(new Address("c" + client)), events.all()));
         List<Integer> eventsOfNonLinearizableOperation =
                 Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
+        Finding finding =
+                thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
         return eventsOfNonLinearizableOperation.isEmpty()
-                ? new ExplainingEvents(lanes, events.all(), operations).find(thrown, events.current())
+                ? new ExplainingEvents(lanes, events.all(), finding).find(cause, operations, this::eventsWithNumber)
                 : eventsOfNonLinearizableOperation;
+    }
+
+    private List<Integer> eventsWithNumber(long number) {
+        Stream<Integer> handled = IntStream.range(0, events.all().size())
+                .filter(index -> events.get(index).number == number && events.get(index).lane != null)
+                .boxed();
+        return Stream.concat(sendersByNumber.get(number).stream(), handled).toList();
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.storage.Durability;
@@ -13,7 +14,7 @@ import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * Describes stored records. Every implementation has its own format, so the format is guessed from the bytes: text,
@@ -29,7 +30,7 @@ final class StorageDescription {
     static List<String> of(Durability durability, WriteBatch batch) {
         List<String> lines = new ArrayList<>();
         for (WriteBatch.Operation operation : batch.operations()) {
-            lines.add(of(operation) + (durability == Durability.RELAXED ? " (relaxed)" : ""));
+            lines.add(durability == Durability.RELAXED ? Text.format("page.relaxed", of(operation)) : of(operation));
         }
         return limited(lines);
     }
@@ -37,26 +38,26 @@ final class StorageDescription {
     /** The first records on a disk, by keyspace. */
     static List<String> of(MemoryStorage.Image image) {
         return limited(image.toMap().entrySet().stream()
-                .flatMap(keyspace -> records(keyspace.getValue()).map(record -> keyspace.getKey() + ": " + record))
+                .flatMap(keyspace ->
+                        keyspace.getValue().entrySet().stream().map(each -> keyspace.getKey() + ": " + record(each)))
                 .limit(MAX_LINES + 1)
                 .toList());
     }
 
-    private static Stream<String> records(Map<ByteString, ByteString> keyspace) {
-        return keyspace.entrySet().stream().map(each -> key(each.getKey()) + " = " + value(each.getValue()));
+    private static String record(Map.Entry<ByteString, ByteString> record) {
+        return key(record.getKey()) + " = " + value(record.getValue());
     }
 
     /** The first records on a disk, except those of the log and of the state machine. */
     static String summary(MemoryStorage.Image image) {
         List<String> records = image.toMap().entrySet().stream()
                 .filter(keyspace -> !keyspace.getKey().equals(StateMachine.KEYSPACE))
-                .flatMap(keyspace -> records(keyspace.getValue()))
-                .filter(record -> !record.contains(" = term=")) // entries of the log
+                .flatMap(keyspace -> keyspace.getValue().entrySet().stream())
+                .filter(record -> logEntry(record.getValue()).isEmpty())
+                .map(StorageDescription::record)
                 .limit(MAX_RECORDS_IN_SUMMARY)
                 .toList();
-        return records.isEmpty()
-                ? "no records except those of its log and its state machine"
-                : String.join(", ", records);
+        return records.isEmpty() ? Text.format("page.no-records") : String.join(", ", records);
     }
 
     private static List<String> limited(List<String> lines) {
@@ -64,7 +65,7 @@ final class StorageDescription {
             return lines;
         }
         List<String> head = new ArrayList<>(lines.subList(0, MAX_LINES));
-        head.add("… and more");
+        head.add(Text.format("page.more-records"));
         return head;
     }
 
@@ -72,16 +73,16 @@ final class StorageDescription {
         if (operation instanceof WriteBatch.Put put) {
             return put.keyspace() + ": " + key(put.key()) + " = " + value(put.value());
         } else if (operation instanceof WriteBatch.Delete delete) {
-            return delete.keyspace() + ": delete " + key(delete.key());
+            return Text.format("page.delete", delete.keyspace(), key(delete.key()));
         } else if (operation instanceof WriteBatch.DeleteRange range) {
-            return range.keyspace() + ": delete from " + key(range.from()) + " to before " + key(range.to());
+            return Text.format("page.delete-range", range.keyspace(), key(range.from()), key(range.to()));
         }
         WriteBatch.Replace replace = (WriteBatch.Replace) operation;
-        return replace.target() + ": replaced by " + replace.source();
+        return Text.format("page.replace", replace.target(), replace.source());
     }
 
     private static String key(ByteString key) {
-        return key.isEmpty() ? "(end)" : FieldText.ofKey(key);
+        return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(key);
     }
 
     private static String value(ByteString value) {
@@ -92,13 +93,16 @@ final class StorageDescription {
         } else if (value.size() == 2 * Long.BYTES && value.byteAt(0) == 0) {
             return Keys.toLong(value, 0) + ", " + Keys.toLong(value, Long.BYTES);
         }
+        return logEntry(value).map(entry -> FieldText.of(entry)).orElseGet(() -> FieldText.of(value));
+    }
+
+    private static Optional<LogEntry> logEntry(ByteString value) {
         try {
-            LogEntry entry = LogEntry.parseFrom(value);
-            boolean isEntry =
-                    entry.getTerm() > 0 && entry.getUnknownFields().asMap().isEmpty();
-            return isEntry ? FieldText.of(entry) : FieldText.of(value);
+            return Optional.of(LogEntry.parseFrom(value))
+                    .filter(entry -> entry.getTerm() > 0
+                            && entry.getUnknownFields().asMap().isEmpty());
         } catch (InvalidProtocolBufferException e) {
-            return FieldText.of(value);
+            return Optional.empty();
         }
     }
 }

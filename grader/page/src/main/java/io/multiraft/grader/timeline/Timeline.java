@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +24,8 @@ import java.util.TreeSet;
  * @param bands faults with a duration
  * @param operations what the clients did
  * @param buckets changes of the status of buckets in lab 4
- * @param keyEvents the events that explain the violation (see {@link ExplainingEvents})
+ * @param owners the owners of these buckets in the configurations that were sent in the run
+ * @param keyEvents the events that the finding is about (see {@link ExplainingEvents})
  * @param earlierSimulationCount number of simulations of the same run that came before this one
  * @param hasLineNumbers whether the times are line numbers of a recorded history, not microseconds
  */
@@ -35,13 +37,14 @@ public record Timeline(
         List<Band> bands,
         List<Operation> operations,
         List<BucketChange> buckets,
+        List<Owner> owners,
         List<Integer> keyEvents,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int earlierSimulationCount,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers) {
 
     /** The timeline of a run without any simulation. */
-    static final Timeline EMPTY =
-            new Timeline(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
+    static final Timeline EMPTY = new Timeline(
+            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
 
     /**
      * A node or a scripted peer.
@@ -59,13 +62,15 @@ public record Timeline(
      * @param term the term that the text names; 0 if it names none
      * @param firstIndex first log entry that the text names; 0 if it names none
      * @param lastIndex last such entry
+     * @param buckets the buckets that the text names
      */
     record Mark(
             String kind,
             String text,
             @JsonIgnore long term,
             @JsonIgnore long firstIndex,
-            @JsonIgnore long lastIndex) {}
+            @JsonIgnore long lastIndex,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> buckets) {}
 
     /** An event of a node or of a scripted peer, a fault, or the end of the run. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -104,15 +109,15 @@ public record Timeline(
         public Map<String, Object> state = new TreeMap<>();
 
         void mark(String markKind, String text) {
-            marks.add(new Mark(markKind, text, 0, 0, 0));
+            marks.add(new Mark(markKind, text, 0, 0, 0, List.of()));
         }
 
         void markTerm(String markKind, String text, long term) {
-            marks.add(new Mark(markKind, text, term, 0, 0));
+            marks.add(new Mark(markKind, text, term, 0, 0, List.of()));
         }
 
         void markEntries(String markKind, String text, long firstIndex, long lastIndex) {
-            marks.add(new Mark(markKind, text, 0, firstIndex, lastIndex));
+            marks.add(new Mark(markKind, text, 0, firstIndex, lastIndex, List.of()));
         }
     }
 
@@ -201,7 +206,7 @@ public record Timeline(
                 if (each.problem != null) {
                     Event result = events.get(each.to == null ? each.from : each.to);
                     result.marks.removeIf(mark -> mark.kind().equals("result"));
-                    result.mark("refusal", each.text + " ✗ but " + each.problem);
+                    result.mark("refusal", Text.format("page.impossible-result", each.text, each.problem));
                     keyEvents.addAll(each.callAndReturn());
                 }
             }
@@ -222,4 +227,7 @@ public record Timeline(
 
     /** A group has changed the status of a bucket. */
     record BucketChange(int event, int bucket, long gid, String status, long version) {}
+
+    /** The group to which a configuration assigns a bucket; 0 if it assigns it to none. */
+    record Owner(long version, int bucket, long gid) {}
 }

@@ -9,8 +9,12 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SizeLimit;
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +23,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,9 +39,21 @@ public final class TimelinePage {
 
     /** The modules of the script; each uses only those before it. */
     private static final List<String> MODULES = List.of(
-            "elements.js", "run.js", "causes.js", "rows.js", "lanes.js", "state-panel.js", "search.js", "page.js");
+            "elements.js",
+            "messages.js",
+            "run.js",
+            "causes.js",
+            "rows.js",
+            "lanes.js",
+            "state-panel.js",
+            "evidence.js",
+            "search.js",
+            "page.js");
 
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([\\w.-]+)}}");
+
+    /** The messages that the template and the script use have keys with this prefix. */
+    private static final String MESSAGES = "page.ui.";
 
     private TimelinePage() {}
 
@@ -65,10 +82,12 @@ public final class TimelinePage {
      *     verdict on this history, for example "Not linearizable"
      * @param meaning the property as a sentence
      * @param facts what happened, in whole sentences
+     * @param evidence the data of the finding
      * @param hint the usual cause of such a violation
      * @param step the step to which the test belongs
      * @param title the title of the test
      * @param story the faults in the run, or its numbered events, one line each
+     * @param hasSchedule whether the story lists faults
      * @param replay the command that repeats the run
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -77,11 +96,36 @@ public final class TimelinePage {
             String property,
             String meaning,
             String facts,
+            Evidence evidence,
             String hint,
             String step,
             String title,
             List<String> story,
+            boolean hasSchedule,
             String replay) {}
+
+    /**
+     * The data of a finding, from which the page chooses what to show.
+     *
+     * @param rules each rule that the code may have broken, with its name and a few words
+     */
+    public record Evidence(List<Argument> arguments, List<String> rules) {
+        private static final int MAX_ARGUMENTS = 100;
+
+        /** The data of {@code finding}. */
+        public static Evidence of(Finding finding) {
+            return new Evidence(
+                    finding.facts().arguments().stream()
+                            .distinct()
+                            .limit(MAX_ARGUMENTS)
+                            .toList(),
+                    LabStep.ALL.stream()
+                            .flatMap(step -> step.rules().entrySet().stream())
+                            .filter(rule -> finding.rules().contains(rule.getKey()))
+                            .map(rule -> rule.getKey() + ": " + rule.getValue())
+                            .toList());
+        }
+    }
 
     /** Writes the page to {@code file}. Creates the folder if it does not exist. */
     public static void write(Path file, Heading heading, Timeline timeline) {
@@ -123,6 +167,14 @@ public final class TimelinePage {
         content.put("heading", embeddable(heading));
         content.put("timeline", timelineJson);
         content.put("script", script());
+        Map<String, String> patterns = new TreeMap<>();
+        Catalogue.area("page").forEach((key, entry) -> {
+            if (key.startsWith(MESSAGES)) {
+                patterns.put(key.substring(MESSAGES.length()), entry.pattern());
+                content.put(key, escape(entry.pattern()));
+            }
+        });
+        content.put("messages", embeddable(patterns));
         FileAccess.write(file, fill(resource("page.html"), content));
     }
 
@@ -145,7 +197,8 @@ public final class TimelinePage {
     private static String escape(String text) {
         return text.replaceAll("[\\p{Cntrl}\\p{Cf}\\p{Cs}]", "?")
                 .replace("&", "&amp;")
-                .replace("<", "&lt;");
+                .replace("<", "&lt;")
+                .replace("\"", "&quot;");
     }
 
     /** Joins all modules into one script, because a page that was opened from a file cannot import modules. */

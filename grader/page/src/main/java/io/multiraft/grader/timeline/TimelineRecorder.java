@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
@@ -10,6 +11,7 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Records a run as a {@link Timeline}. If the run consists of several simulations, the timeline contains only the last
@@ -88,6 +90,14 @@ public final class TimelineRecorder implements RunRecorder {
         if (isComplete()) {
             lastSimulation.onReceivedByScriptedPeer(message);
         }
+    }
+
+    /** Whether {@code thrown} was thrown while a simulation handled an event, and not by a later check of the test. */
+    public static boolean wasThrownByEvent(Throwable thrown) {
+        return thrown instanceof NodeFailure
+                || Stream.of(thrown.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals(Simulation.class.getName())
+                                && frame.getMethodName().equals("step"));
     }
 
     /** Whether the whole simulation has been recorded. If it is too long, only its trace continues. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -44,14 +45,15 @@ final class UnsentMessages {
         String name = call.method().substring(call.method().lastIndexOf('/') + 1);
         calls.put(
                 new CallKey(lane, incarnation, call.callId()),
-                new UnsentMessage(lane, event, name + " to " + call.to()));
+                new UnsentMessage(lane, event, Text.format("page.request-to", name, call.to())));
     }
 
     void add(int lane, int event, NodeEffect.Reply reply) {
         Message request = requests.getOrDefault(lane, Map.of()).get(reply.requestId());
         if (request != null) {
             replies.computeIfAbsent(request, key -> new ArrayDeque<>())
-                    .add(new UnsentMessage(lane, event, request.methodName() + " reply to " + request.from()));
+                    .add(new UnsentMessage(
+                            lane, event, Text.format("page.reply-to", request.methodName(), request.from())));
         }
     }
 

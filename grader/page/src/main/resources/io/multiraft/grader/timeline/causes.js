@@ -26,6 +26,6 @@ export function explanation(run) {
     const steps = key === run.keyEvents.at(-1) ? STEPS_FROM_END : STEPS_FROM_KEY_EVENT;
     causesOf(run, key, steps).forEach((event) => chain.add(event));
   }
-  if (run.events.at(-1)?.kind === 'end') chain.add(run.events.length - 1);
+  if (chain.size > 0 && run.events.at(-1).kind === 'end') chain.add(run.events.length - 1);
   return chain;
 }

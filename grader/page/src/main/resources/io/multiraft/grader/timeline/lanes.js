@@ -2,13 +2,20 @@
 // The space-time diagram: a lane for each node, time runs downwards. Draws only the rows that are visible.
 
 import { html, shorten, svg } from './elements.js';
+import { say } from './messages.js';
 import { Run } from './run.js';
 
 const TIME_WIDTH = 78;
 const NETWORK_WIDTH = 26;
 const BUCKET_STRIP_WIDTH = 11;
 const MAX_ARROWS = 300;
-const CHARACTER_WIDTH = 7;
+const CHARACTER_WIDTH = 6.6;
+
+/** The lanes get this share of the width, and the labels the rest. */
+const SHARE_OF_LANES = 0.4;
+
+/** The names of lanes that are narrower are written upwards. */
+const MIN_WIDTH_FOR_NAME = 44;
 
 export class Lanes {
   /**
@@ -22,7 +29,7 @@ export class Lanes {
     this.selected = undefined;
     this.matches = new Set();
     this.buckets = [];
-    this.canvas = svg('svg', { class: 'diagram', role: 'img', 'aria-label': 'Space-time diagram' });
+    this.canvas = svg('svg', { class: 'diagram', role: 'img', 'aria-label': say('diagram') });
     this.spacer = html('div', { class: 'spacer' }, this.canvas);
     scroller.append(this.spacer);
     scroller.addEventListener('scroll', () => this.#requestDraw());
@@ -46,7 +53,8 @@ export class Lanes {
     const bucketWidth = this.buckets.length * (this.groups.length * BUCKET_STRIP_WIDTH + 14);
     this.lanesEnd = this.width - bucketWidth;
     const left = TIME_WIDTH + NETWORK_WIDTH;
-    this.laneWidth = Math.min(170, (this.lanesEnd - left) / Math.max(1, this.order.length));
+    this.laneWidth = Math.min(90, ((this.lanesEnd - left) * SHARE_OF_LANES) / Math.max(1, this.order.length));
+    this.labelX = left + this.order.length * this.laneWidth + 10;
     this.x = new Map(this.order.map((lane, position) => [lane, left + (position + 0.5) * this.laneWidth]));
     this.spacer.style.height = `${this.rows.rows.length * this.rowHeight + 40}px`;
     this.#layoutArrows();
@@ -71,29 +79,30 @@ export class Lanes {
     const lanes = this.run.orderedLanes().map((lane) => {
       const { name, role } = this.run.lanes[lane];
       const isHidden = this.rows.hiddenLanes.has(lane);
-      const title = `${role === 'test' ? 'played by the test' : role}; click to ${isHidden ? 'show' : 'hide'} it`;
-      const style = isHidden ? undefined : `left:${this.x.get(lane)}px;max-width:${Math.max(20, this.laneWidth - 4)}px`;
+      const title = say(isHidden ? 'show-lane' : 'hide-lane', { role: say(`lane-${role}`) });
+      const style = isHidden ? undefined : `left:${this.x.get(lane)}px;max-width:${Math.max(20, this.laneWidth - 2)}px`;
       return html(
         'button',
         { class: `lane ${role}${isHidden ? ' hidden' : ''}`, title, style, onclick: () => this.actions.toggle(lane) },
         name,
-        role === 'test' ? html('small', {}, 'test') : undefined,
+        role === 'test' ? html('small', {}, say('test')) : undefined,
       );
     });
     const buckets = this.buckets.map((bucket, position) =>
       html(
         'span',
-        { class: 'bucket', style: `left:${this.#bucketX(position, 0) - 4}px`, title: `bucket ${bucket}; one strip for each group` },
+        { class: 'bucket', style: `left:${this.#bucketX(position, 0) - 4}px`, title: say('bucket-strips', { bucket }) },
         `b${bucket}`,
         html('small', {}, this.groups.join(' ')),
       ),
     );
     const hidden = lanes.filter((lane) => lane.classList.contains('hidden'));
+    this.header.classList.toggle('narrow', this.laneWidth < MIN_WIDTH_FOR_NAME);
     this.header.replaceChildren(
-      html('span', { class: 'time' }, this.run.hasLineNumbers ? 'line' : 'seconds'),
+      html('span', { class: 'time' }, this.run.hasLineNumbers ? say('line') : say('seconds')),
       ...lanes.filter((lane) => !hidden.includes(lane)),
       ...buckets,
-      hidden.length ? html('div', { class: 'hidden-lanes' }, 'hidden: ', ...hidden) : '',
+      hidden.length ? html('div', { class: 'hidden-lanes' }, say('hidden-lanes'), ' ', ...hidden) : '',
     );
   }
 
@@ -123,6 +132,7 @@ export class Lanes {
     this.canvas.setAttribute('height', this.height);
     this.canvas.replaceChildren(
       svg('g', {}, this.#drawRowBackgrounds()),
+      svg('g', {}, this.#drawGuides()),
       svg('g', {}, this.#drawLanes(), this.#drawBands(), this.#drawOperations(), this.#drawBuckets()),
       svg('g', {}, this.#drawArrows()),
       svg('g', {}, this.#drawRows()),
@@ -151,6 +161,15 @@ export class Lanes {
       );
   }
 
+  /** A faint line leads from each event of a node to its label. */
+  #drawGuides() {
+    return this.#visibleRows().flatMap(([row, number]) => {
+      const x1 = this.x.get(this.run.events[row.event]?.lane);
+      const y = this.y(number);
+      return x1 === undefined || this.rowHeight < 14 ? [] : [svg('line', { class: 'guide', x1, x2: this.labelX - 4, y1: y, y2: y })];
+    });
+  }
+
   /** Splits the visible part of a lane at changes, each with the event after which it applies. */
   #segments(changes, draw) {
     const segments = [];
@@ -176,7 +195,7 @@ export class Lanes {
       const x = this.x.get(lane);
       const base = svg('line', { class: 'lifeline', x1: x, x2: x, y1: 0, y2: this.height });
       const segments = this.#segments(this.run.roles[lane], ({ role, term }, y1, y2) =>
-        svg('line', { class: `lifeline ${role ?? ''}`, x1: x, x2: x, y1, y2 }, svg('title', {}, `${role}, term ${term}`)),
+        svg('line', { class: `lifeline ${role ?? ''}`, x1: x, x2: x, y1, y2 }, svg('title', {}, say('role-and-term', { role, term }))),
       );
       return svg('g', {}, base, ...segments);
     });
@@ -205,7 +224,7 @@ export class Lanes {
       const y = Math.max(-20, this.y(from) - 4);
       const height = Math.max(8, Math.min(this.height + 20, this.y(to) + 4) - y);
       const kind = operation.problem ? 'problem' : operation.to === undefined ? 'pending' : '';
-      const title = `${operation.text} -> ${operation.result ?? 'no result'}`;
+      const title = `${operation.text} -> ${operation.result ?? say('no-result')}`;
       const bar = { class: `operation ${kind}`, x: this.x.get(operation.lane) - 5, y, width: 10, height, rx: 3 };
       return [svg('rect', bar, svg('title', {}, title))];
     });
@@ -220,7 +239,7 @@ export class Lanes {
           svg(
             'rect',
             { class: `status ${status}`, x, y: y1, width: BUCKET_STRIP_WIDTH - 2, height: Math.max(0, y2 - y1) },
-            svg('title', {}, `group ${gid}: bucket ${bucket} ${status} (configuration ${version})`),
+            svg('title', {}, say('bucket-status', { gid, bucket, status, version })),
           ),
         );
       }),
@@ -251,12 +270,12 @@ export class Lanes {
     const y1 = this.y(from);
     const isLost = event === undefined;
     const classes = ['arrow', message.method, message.reply ? 'reply' : ''];
-    if (Run.kindOf(message) === 'heartbeat') classes.push('heartbeat');
+    if (Run.isHeartbeat(message)) classes.push('heartbeat');
     if (isDimmed && !isSelected && this.chain.size > 0) classes.push('dimmed');
     if (copy > 0) classes.push('duplicate');
     if (this.run.isLate(message)) classes.push('late');
     if (isLost) classes.push(message.lost === undefined ? 'violation' : 'lost');
-    const title = svg('title', {}, `${Run.kindOf(message)} ${this.run.nameOf(message.from)} → ${this.run.nameOf(message.to)}: ${message.text ?? ''}${isLost ? ` (${message.lost ?? 'the run ended here'})` : ''}`);
+    const title = svg('title', {}, `${Run.kindOf(message)} ${this.run.nameOf(message.from)} → ${this.run.nameOf(message.to)}: ${message.text ?? ''}${isLost ? ` (${message.lost ?? say('run-ended')})` : ''}`);
     if (isLost) {
       const x = x1 + Math.sign(x2 - x1) * Math.min(Math.abs(x2 - x1) / 2, 60);
       const y = y1 + this.rowHeight * 0.45;
@@ -285,8 +304,8 @@ export class Lanes {
   #drawFold(fold, y) {
     const count = fold.to - fold.from + 1;
     const micros = this.run.events[fold.to].time - this.run.events[fold.from].time;
-    const duration = this.run.hasLineNumbers ? '' : ` in ${(micros / 1000).toFixed(micros < 10_000 ? 1 : 0)} ms`;
-    const text = `⋯ ${count} ${count === 1 ? 'event' : 'events'}${duration}`;
+    const millis = (micros / 1000).toFixed(micros < 10_000 ? 1 : 0);
+    const text = say(this.run.hasLineNumbers ? 'fold' : 'timed-fold', { count, millis });
     return svg(
       'g',
       { class: 'fold', onclick: () => this.actions.open(fold) },
@@ -304,21 +323,24 @@ export class Lanes {
     if (this.run.keyEvents.includes(index)) classes.push('key');
     const content = [svg('circle', { cx: x, cy: y, r: this.rowHeight >= 14 ? 5 : 2.5 })];
     if (this.rowHeight >= 14) {
-      content.push(svg('text', { class: 'time', x: 4, y: y + 4 }, time), this.#drawLabel(index, x, y));
+      content.push(svg('text', { class: 'time', x: 4, y: y + 4 }, time), this.#drawLabel(index, y));
     }
     return svg('g', { class: classes.join(' '), 'data-event': index, onclick: () => this.actions.select(index) }, ...content);
   }
 
-  /** The label is on the side with more room. It can cross other lanes, because only one event is in each row. */
-  #drawLabel(index, x, y) {
-    const isRight = x < (this.lanesEnd + TIME_WIDTH) * 0.55;
-    const characters = Math.floor(((isRight ? this.lanesEnd - x : x - TIME_WIDTH - NETWORK_WIDTH) - 14) / CHARACTER_WIDTH);
+  /** The labels have a column of their own, so that no arrow runs through them. */
+  #drawLabel(index, y) {
+    const { lane } = this.run.events[index];
+    const name = lane === undefined ? '' : `${this.run.nameOf(lane)}  `;
+    const characters = Math.floor((this.lanesEnd - this.labelX) / CHARACTER_WIDTH) - name.length;
     const outcome = shorten(this.run.outcome(index), characters);
-    const trigger = shorten(this.run.trigger(index), Math.max(0, characters - outcome.length - 3));
-    const parts = [
+    const trigger = shorten(this.run.trigger(index), Math.max(0, characters - outcome.length - 2));
+    return svg(
+      'text',
+      { class: 'label', x: this.labelX, y: y + 4 },
+      name,
       outcome ? svg('tspan', { class: 'outcome' }, outcome) : undefined,
       trigger.length > 3 ? svg('tspan', { class: 'trigger' }, (outcome ? '  ' : '') + trigger) : undefined,
-    ];
-    return svg('text', { x: isRight ? x + 11 : x - 11, y: y + 4, 'text-anchor': isRight ? 'start' : 'end' }, ...parts);
+    );
   }
 }

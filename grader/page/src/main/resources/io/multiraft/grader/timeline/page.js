@@ -2,8 +2,10 @@
 // The page: connects the diagram, the state panel, the filters and the keyboard.
 
 import { explanation } from './causes.js';
-import { html } from './elements.js';
+import { html, shorten } from './elements.js';
+import { bucketOwners, logComparison, valueTable, valuesOfType } from './evidence.js';
 import { Lanes } from './lanes.js';
+import { say } from './messages.js';
 import { LEVELS, Rows } from './rows.js';
 import { Run } from './run.js';
 import { Search } from './search.js';
@@ -33,6 +35,7 @@ function select(index, position) {
   lanes.layout();
   lanes.reveal(index, position);
   showEvent(byId('panel'), run, index, select);
+  byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index)].filter(Boolean));
   history.replaceState(null, '', `#event=${index}`);
 }
 
@@ -58,24 +61,41 @@ function zoom(factor) {
 function find(step) {
   const matches = search.find(byId('search').value);
   lanes.matches = new Set(matches);
-  byId('matches').textContent = byId('search').value ? `${matches.length} found` : '';
+  byId('matches').textContent = byId('search').value ? say('found', { count: matches.length }) : '';
   if (matches.length) select(search.next(selected ?? -1, step));
   else lanes.draw();
 }
 
 // ---- heading -----------------------------------------------------------------------------------------------------------
 
+/** Links to the events that the finding is about, and whether the run shows which event has violated the property. */
+function markedEvents() {
+  const end = run.events.at(-1);
+  if (end?.kind !== 'end') return undefined;
+  const links = run.keyEvents.map((index) => {
+    const title = run.outcome(index) || run.trigger(index);
+    return html('button', { class: index === end.cause ? 'violation' : '', title, onclick: () => select(index) }, `${run.nameOf(run.events[index].lane)}: ${shorten(title, 34)}`);
+  });
+  if (end.cause !== undefined) return links;
+  return [...links, say(links.length ? 'no-cause' : 'no-events')];
+}
+
+/** The event that has violated the property; else the last one that the finding is about; else the end. */
+function violation() {
+  const end = run.events.at(-1);
+  return (end.kind === 'end' ? end.cause : undefined) ?? run.keyEvents.at(-1) ?? run.events.length - 1;
+}
+
 function showHeading() {
-  const line = (label, content) => (content ? [html('dt', {}, label), html('dd', {}, ...[content].flat())] : []);
-  // a test without a fault schedule describes its events instead, and numbers them
-  const hasEvents = heading.story?.[0]?.startsWith('1. ');
+  const line = (label, content) => (content ? [html('dt', {}, say(`label-${label}`)), html('dd', {}, ...[content].flat())] : []);
+  const hasEvents = !heading.hasSchedule;
   const story = heading.story?.length ? html('ul', { class: hasEvents ? 'events' : 'faults' }, ...heading.story.map((line) => html('li', {}, line))) : undefined;
-  const earlier = run.earlierSimulationCount ? `The run consists of ${run.earlierSimulationCount + 1} simulations. This is the last one.` : undefined;
-  const [first, ...rest] = (heading.facts ?? '').split(/(?<=\.)(?= [A-Z])/);
+  const earlier = run.earlierSimulationCount ? say('last-simulation', { count: run.earlierSimulationCount + 1 }) : undefined;
+  const test = heading.step ? say('test-and-step', { title: heading.title, step: heading.step }) : heading.title;
   byId('heading').replaceChildren(
-    html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? (heading.failed ? 'Failed' : 'Passed'), html('small', {}, heading.meaning ?? '')),
-    html('p', { class: 'facts' }, html('strong', {}, first), rest.join('')),
-    html('dl', {}, ...line('hint', heading.hint), ...line('test', heading.title + (heading.step ? ` (step ${heading.step})` : '')), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
+    html('p', { class: 'facts' }, heading.facts),
+    html('dl', {}, ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
   );
 }
 
@@ -89,7 +109,7 @@ function fillFilters() {
     ),
   );
   const buckets = [...new Set(run.bucketChanges.map((change) => change.bucket))].sort((a, b) => a - b);
-  byId('bucket').append(...buckets.map((bucket) => html('option', { value: bucket }, `bucket ${bucket}`)));
+  byId('bucket').append(...buckets.map((bucket) => html('option', { value: bucket }, say('bucket', { bucket }))));
   byId('bucket').hidden = buckets.length === 0;
   byId('kinds').parentElement.hidden = methods.length === 0;
 }
@@ -105,9 +125,9 @@ function toggleLane(lane) {
   update();
 }
 
-/** The buckets that the facts name; if there are none, those whose status has changed most often. */
+/** The buckets that the finding names; if there are none, those whose status has changed most often. */
 function concernedBuckets() {
-  const named = [...(heading.facts ?? '').matchAll(/buckets? (\d+)/g)].map((match) => Number(match[1]));
+  const named = valuesOfType(heading, 'bucket').map(Number);
   const changes = new Map();
   run.bucketChanges.forEach(({ bucket }) => changes.set(bucket, (changes.get(bucket) ?? 0) + 1));
   const known = [...new Set(named)].filter((bucket) => changes.has(bucket));
@@ -122,7 +142,7 @@ const KEYS = {
   ArrowRight: () => select(run.neighbour(selected, 1)),
   ArrowLeft: () => select(run.neighbour(selected, -1)),
   c: () => select(run.events[selected].cause),
-  v: () => select(run.keyEvents.at(-1) ?? run.events.length - 1),
+  v: () => select(violation()),
   n: () => find(1),
   N: () => find(-1),
   '+': () => zoom(1.25),
@@ -157,11 +177,12 @@ function openAddress() {
 }
 
 showHeading();
-if (run.events.length === 0) {
+if (run.events.every((event) => event.kind === 'end')) {
   document.body.classList.add('empty');
+  byId('values').append(valueTable(heading));
 } else {
   const eventful = run.events.filter((event, index) => run.isEventful(index)).length;
-  rows.level = LEVELS[eventful <= SHORT_RUN || chain.size === 0 ? 1 : 0];
+  rows.level = LEVELS[eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];
   byId('level').value = rows.level;
   rows.update();
   lanes = new Lanes(run, rows, chain, byId('lanes'), byId('diagram'), {
@@ -182,6 +203,6 @@ if (run.events.length === 0) {
   byId('zoom-out').addEventListener('click', () => zoom(0.8));
   document.addEventListener('keydown', onKey);
   addEventListener('hashchange', openAddress);
-  if (!openAddress()) select(run.keyEvents.at(-1) ?? run.events.length - 1, 0.7);
+  if (!openAddress()) select(violation(), 0.85);
 }
 document.body.dataset.ready = 'true';

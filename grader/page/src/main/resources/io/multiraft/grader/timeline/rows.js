@@ -47,8 +47,10 @@ export class Rows {
   }
 
   #concernsBucket(index) {
-    const text = this.run.text(index);
-    return new RegExp(`bucket=${this.bucket}\\b|buckets? (\\d+, )*${this.bucket}\\b`).test(text);
+    const { marks = [], message, applied = [] } = this.run.events[index];
+    const handled = this.run.messages[message];
+    const field = new RegExp(`\\bbucket=${this.bucket}\\b`); // the notation of messages and commands
+    return marks.some((mark) => mark.buckets?.includes(Number(this.bucket))) || handled?.fields?.bucket === this.bucket || [handled?.text ?? '', ...applied].some((text) => field.test(text));
   }
 
   /** Computes all rows. Each is an event, or a fold with the events from `from` to `to`. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The run: events, messages and the state of each node. Knows the format of the data, but nothing about drawing.
 
+import { say } from './messages.js';
+
 /** Messages that need more time than this are shown as late, in microseconds. */
 const LATE_MICROS = 60_000;
 
@@ -15,7 +17,7 @@ const rankOf = ({ kind }) => (IMPORTANT_MARKS.includes(kind) ? IMPORTANT_MARKS.i
 /** The content of a message in a few words: for a client's request, the command comes first. */
 function summaryOf(message) {
   const { command, sequence } = message?.fields ?? {};
-  return command ? `${command.replace(/^{|}$/g, '')} (sequence ${sequence})` : (message?.text ?? '');
+  return command ? say('command', { command: command.replace(/^{|}$/g, ''), sequence }) : (message?.text ?? '');
 }
 
 const natural = new Intl.Collator('en', { numeric: true });
@@ -28,6 +30,7 @@ export class Run {
     this.bands = data.bands ?? [];
     this.operations = data.operations ?? [];
     this.bucketChanges = data.buckets ?? [];
+    this.owners = data.owners ?? [];
     this.keyEvents = data.keyEvents ?? [];
     this.earlierSimulationCount = data.earlierSimulationCount ?? 0;
     this.hasLineNumbers = data.hasLineNumbers ?? false;
@@ -55,12 +58,12 @@ export class Run {
 
   /** A time with its unit; if `digits` is given, without the unit and with this number of decimals. */
   timeText(time, digits) {
-    if (this.hasLineNumbers) return digits ? String(time) : `line ${time}`;
+    if (this.hasLineNumbers) return digits ? String(time) : say('line-number', { line: time });
     return (time / 1e6).toFixed(digits ?? 6) + (digits ? '' : ' s');
   }
 
   nameOf(lane) {
-    return lane === undefined ? 'network' : this.lanes[lane].name;
+    return lane === undefined ? say('network') : this.lanes[lane].name;
   }
 
   /** The role and the term of a node after each event that changes them. */
@@ -109,8 +112,12 @@ export class Run {
 
   /** The kind of a message, as the filter shows it. */
   static kindOf(message) {
-    if (message.method === 'AppendEntries' && !message.reply && !message.fields?.entries) return 'heartbeat';
-    return message.method + (message.reply ? ' reply' : '');
+    if (Run.isHeartbeat(message)) return say('heartbeat');
+    return message.reply ? say('reply', { method: message.method }) : message.method;
+  }
+
+  static isHeartbeat(message) {
+    return message.method === 'AppendEntries' && !message.reply && !message.fields?.entries;
   }
 
   /** What triggered an event, in a few words. */
@@ -118,15 +125,22 @@ export class Run {
     const event = this.events[index];
     if (event.message !== undefined) {
       const message = this.messages[event.message];
-      return `${Run.kindOf(message)} from ${this.nameOf(message.from)} ${summaryOf(message)}`;
+      return `${say('message-from', { message: Run.kindOf(message), sender: this.nameOf(message.from) })} ${summaryOf(message)}`;
     }
     switch (event.kind) {
       case 'timer':
-        return `timer ${event.name}`;
+        return say('timer', { name: event.name });
       case 'task':
-        return `request of the test: ${event.name}`;
-      case 'send':
-        return `sends ${event.name} ${summaryOf(this.messages[this.sentIn.get(index)?.[0]])}`;
+        return say('task', { name: event.name });
+      case 'send': {
+        const message = this.messages[this.sentIn.get(index)[0]];
+        const name = message.reply ? Run.kindOf(message) : event.name;
+        return `${say('sends', { message: name })} ${summaryOf(message)}`;
+      }
+      case 'call':
+        return say('call');
+      case 'return':
+        return say('return');
       default:
         return event.name ?? event.kind;
     }

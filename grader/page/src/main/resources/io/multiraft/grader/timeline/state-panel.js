@@ -2,6 +2,7 @@
 // The details of an event: the message by its fields, what the node did, and its state with what has changed.
 
 import { html } from './elements.js';
+import { say } from './messages.js';
 import { Run } from './run.js';
 
 const MAX_LOG_CELLS = 14;
@@ -29,7 +30,7 @@ function logCells(text, before) {
     return Array.from({ length: to - first + 1 }, (none, offset) => ({ index: first + offset, term }));
   });
   const all = entries(text);
-  if (!all.length) return html('span', {}, String(text) || 'empty');
+  if (!all.length) return html('span', {}, String(text) || say('empty'));
   const old = new Map(entries(before ?? '').map(({ index, term }) => [index, term]));
   const cells = all.slice(-MAX_LOG_CELLS).map(({ index, term }) =>
     html(
@@ -50,22 +51,22 @@ function stateTable(run, index) {
     const value = after[name];
     if (name === 'buckets') return bucketRows(value ?? {}, before.buckets ?? {});
     const isChanged = hasBefore && before[name] !== value;
-    const text = value === null ? 'unknown' : String(value);
+    const text = value === null ? say('unknown') : String(value);
     const content =
       name === 'log' && value !== null
         ? logCells(value, isChanged ? before.log : undefined)
         : isChanged
-          ? [html('del', {}, String(before[name] ?? 'unknown')), ' → ', html('ins', {}, text)]
+          ? [html('del', {}, String(before[name] ?? say('unknown'))), ' → ', html('ins', {}, text)]
           : text;
     return [html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, name), html('td', {}, ...[content].flat()))];
   });
-  return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, 'unknown');
+  return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, say('unknown'));
 }
 
 function bucketRows(buckets, before) {
   return Object.entries(buckets).map(([bucket, status]) => {
     const isChanged = before[bucket] !== status;
-    return html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, `bucket ${bucket}`), html('td', {}, status));
+    return html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, say('bucket', { bucket })), html('td', {}, status));
   });
 }
 
@@ -87,12 +88,12 @@ function sentMessages(run, index, select) {
     const delay = message.sent - run.events[index].time;
     const fate = message.handlingEvents?.length
       ? message.handlingEvents.map((event, copy) =>
-          html('a', { href: `#event=${event}`, onclick: (click) => (click.preventDefault(), select(event)) }, copy ? ' and again' : ` handled at ${run.timeText(run.events[event].time)}`),
+          html('a', { href: `#event=${event}`, onclick: (click) => (click.preventDefault(), select(event)) }, ' ', copy ? say('handled-again') : say('handled-at', { time: run.timeText(run.events[event].time) })),
         )
-      : [html('em', {}, message.lost ? ` not handled: ${message.lost}` : ' when the run ended')];
-    return html('li', { title: message.text }, `${Run.kindOf(message)} to ${run.nameOf(message.to)}`, delay > 1000 ? ` (after ${(delay / 1000).toFixed(0)} ms, when the disk had synced)` : '', ...fate);
+      : [html('em', {}, ' ', message.lost ? say('not-handled', { reason: message.lost }) : say('at-end'))];
+    return html('li', { title: message.text }, say(delay > 1000 ? 'message-after-sync' : 'message-to', { message: Run.kindOf(message), receiver: run.nameOf(message.to), millis: (delay / 1000).toFixed(0) }), ...fate);
   });
-  return html('section', {}, html('h3', {}, 'Sends'), html('ul', {}, ...lines));
+  return html('section', {}, html('h3', {}, say('sent')), html('ul', {}, ...lines));
 }
 
 /** Number of operations of the longest order that are shown before the impossible result. */
@@ -106,14 +107,14 @@ function operationSection(run, index, select) {
   const order = run.operations.filter((each) => each.order).sort((a, b) => a.order - b.order);
   const problem = run.operations.find((each) => each.problem);
   const table = problem && [
-    html('h3', {}, 'The longest order that explains the results'),
+    html('h3', {}, say('longest-order')),
     html(
       'table',
       { class: 'order' },
       html('tbody', {}, ...order.slice(-MAX_ORDER).map((each) => row(each, String(each.order), each.stateAfter ?? '')), row(problem, '✗', problem.problem)),
     ),
   ];
-  return html('section', {}, html('h3', {}, 'Operation'), html('p', {}, `${operation.text}${operation.result ? ` → ${operation.result}` : operation.to === undefined ? ' (no result)' : ''}`), ...(table ?? []));
+  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, `${operation.text}${operation.result ? ` → ${operation.result}` : operation.to === undefined ? ` (${say('no-result')})` : ''}`), ...(table ?? []));
 }
 
 /** Shows an event. `select(event)` is called for links to other events. */
@@ -123,23 +124,23 @@ export function showEvent(panel, run, index, select) {
   const link = (text, target) =>
     html('button', { disabled: target === undefined ? '' : undefined, onclick: () => select(target) }, text);
   panel.replaceChildren(
-    html('h2', {}, `${run.nameOf(event.lane)}: ${message ? `${Run.kindOf(message)} from ${run.nameOf(message.from)}` : run.trigger(index)}`),
-    html('p', { class: 'when' }, `${run.timeText(event.time)}, event ${event.number}`),
-    html('p', { class: 'steps' }, link('← cause (c)', event.cause), link('↑ before on this node', run.neighbour(index, -1)), link('↓ next on this node', run.neighbour(index, 1))),
+    html('h2', {}, `${run.nameOf(event.lane)}: ${message ? say('message-from', { message: Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index)}`),
+    html('p', { class: 'when' }, say('when', { time: run.timeText(event.time), event: event.number })),
+    html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before'), run.neighbour(index, -1)), link(say('next'), run.neighbour(index, 1))),
     ...[
-      list('What it does', (event.marks ?? []).map((mark) => mark.text), 'marks'),
+      list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
       operationSection(run, index, select),
       message ? messageSection(message) : undefined,
-      Object.keys(run.stateAfter(index)).length === 0 ? undefined : html('section', {}, html('h3', {}, 'State after this event'), stateTable(run, index)),
-      list('Applies', event.applied),
+      Object.keys(run.stateAfter(index)).length === 0 ? undefined : html('section', {}, html('h3', {}, say('state')), stateTable(run, index)),
+      list(say('applies'), event.applied),
       run.lanes[event.lane]?.role === 'server' && (event.kind === 'message' || event.kind === 'timer')
-        ? (list('Writes to its storage', event.writes) ?? html('section', {}, html('h3', {}, 'Writes to its storage'), html('p', {}, 'nothing')))
-        : list('Writes to its storage', event.writes),
+        ? (list(say('writes'), event.writes) ?? html('section', {}, html('h3', {}, say('writes')), html('p', {}, say('nothing'))))
+        : list(say('writes'), event.writes),
       sentMessages(run, index, select),
-      list('Never sent, because the node crashed before its disk had synced', event.discarded, 'discarded'),
+      list(say('never-sent'), event.discarded, 'discarded'),
       list('context.trace', event.traces),
       list('System.out', event.prints, 'prints'),
-      event.kind === 'start' && event.cause !== undefined ? (list('On its disk at the start', event.disk) ?? html('p', {}, 'Its disk was empty.')) : undefined,
+      event.kind === 'start' && event.cause !== undefined ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
     ].filter(Boolean),
   );
 }

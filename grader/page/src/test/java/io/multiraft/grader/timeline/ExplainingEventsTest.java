@@ -3,33 +3,49 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ExplainingEventsTest {
-    private static final List<Lane> LANES = List.of(new Lane("n1", "", "server"));
+    private static final List<Lane> LANES = List.of(new Lane("n1", "", "server"), new Lane("n2", "", "server"));
 
-    private static Event event(String mark) {
+    private static final List<Event> EVENTS = List.of(vote(0, 1), vote(1, 2), vote(0, 2), vote(0, 3));
+
+    private static Event vote(int lane, long term) {
         Event event = new Event();
-        event.lane = 0;
-        event.kind = "task";
-        event.mark(mark, mark);
+        event.lane = lane;
+        event.kind = "message";
+        event.markTerm("vote", "votes", term);
         return event;
     }
 
+    private static List<Integer> keyEvents(Text facts, Optional<Integer> cause) {
+        return new ExplainingEvents(LANES, EVENTS, new Finding(Property.VOTE_ONCE, facts))
+                .find(cause, new ClientOperations(), number -> List.of((int) number - 100));
+    }
+
     @Test
-    void theLastSnapshotIsAKeyEventIfTheMessageMentionsASnapshot() {
-        List<Event> events =
-                List.of(event("snapshot"), event("snapshot"), event("apply"), event("apply"), event("apply"));
-        ExplainingEvents keyEvents = new ExplainingEvents(LANES, events, new ClientOperations());
-        Violation withSnapshot =
-                new Violation(Property.EXACTLY_ONCE, "n1 has installed a snapshot, and then appended twice.");
-        assertThat(keyEvents.find(withSnapshot, 4)).contains(1).doesNotContain(0);
-        Violation withoutSnapshot = new Violation(Property.EXACTLY_ONCE, "n1 has appended twice.");
-        assertThat(keyEvents.find(withoutSnapshot, 4)).doesNotContain(0, 1);
+    void theEventsOfTheServerAndTermAmongTheArgumentsAreKeyEvents() {
+        assertThat(keyEvents(Text.of("page.votes", "n1", 2), Optional.empty())).containsExactly(2);
+    }
+
+    @Test
+    void anEventAmongTheArgumentsIsAKeyEvent() {
+        assertThat(keyEvents(Text.of("page.ui.when", "1 s", 101), Optional.of(3)))
+                .containsExactly(1, 3);
+    }
+
+    @Test
+    void aPlainSentenceHasOnlyTheEventThatHasCausedIt() {
+        Text facts = Text.verbatim("n1 voted twice in term 2.");
+
+        assertThat(keyEvents(facts, Optional.empty())).isEmpty();
+        assertThat(keyEvents(facts, Optional.of(3))).containsExactly(3);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
@@ -30,6 +31,10 @@ class TimelinePageTest {
 
     private final List<Event> events = new ArrayList<>();
     private final List<SentMessage> messages = new ArrayList<>();
+
+    private final List<Argument> arguments = new ArrayList<>();
+    private final List<Timeline.BucketChange> buckets = new ArrayList<>();
+    private final List<Timeline.Owner> owners = new ArrayList<>();
 
     @BeforeAll
     static void startTheBrowser() throws IOException, InterruptedException {
@@ -85,14 +90,26 @@ class TimelinePageTest {
                 messages,
                 List.of(),
                 List.of(),
-                List.of(),
+                buckets,
+                owners,
                 keyEvents,
                 0,
                 false);
         Path page = folder.resolve("page.html");
         TimelinePage.write(
                 page,
-                new TimelinePage.Heading(true, "VOTE_ONCE", "meaning", facts, "hint", "1A", "a test", List.of(), "cmd"),
+                new TimelinePage.Heading(
+                        true,
+                        "VOTE_ONCE",
+                        "meaning",
+                        facts,
+                        new TimelinePage.Evidence(arguments, List.of()),
+                        "hint",
+                        "1A",
+                        "a test",
+                        List.of(),
+                        false,
+                        "cmd"),
                 timeline);
         browser.consoleMessages().clear();
         browser.requestedUrls().clear();
@@ -162,6 +179,52 @@ class TimelinePageTest {
                         .asBoolean())
                 .as("after scrolling up, the beginning of the run is shown")
                 .isTrue();
+        assertNothingWasLoadedOrReported();
+    }
+
+    private static String textsOf(String selector) throws IOException, InterruptedException {
+        return browser.evaluate(
+                        "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')")
+                .asText();
+    }
+
+    @Test
+    void theLogsAndBucketsOfTheFindingAreCompared() throws IOException, InterruptedException {
+        addMessage("x");
+        events.get(0).state.put("log", "1..2@1 3@2 4@?");
+        events.get(1).state.put("log", "1..2@1 3..4@3");
+        arguments.add(new Argument("index", Argument.Type.INDEX, 3));
+        arguments.add(new Argument("bucket", Argument.Type.BUCKET, 5));
+        owners.addAll(List.of(new Timeline.Owner(1, 5, 7), new Timeline.Owner(2, 5, 8)));
+        buckets.add(new Timeline.BucketChange(0, 5, 7, "serving", 1));
+        buckets.add(new Timeline.BucketChange(1, 5, 8, "pulling", 2));
+
+        open(List.of(1), "facts");
+
+        assertThat(textsOf(".logs .differs"))
+                .as("an unknown term differs from none")
+                .isEqualTo("2|3");
+        assertThat(textsOf(".owners td")).isEqualTo("7|serving||8||pulling");
+        assertThat(browser.evaluate("""
+                const right = (each) => each.getBoundingClientRect().right;
+                Math.max(...[...document.querySelectorAll('.arrow')].map(right))
+                    < document.querySelector('.label').getBoundingClientRect().left
+                """).asBoolean())
+                .as("the labels are beside the arrows")
+                .isTrue();
+        assertNothingWasLoadedOrReported();
+    }
+
+    @Test
+    void aTestWithoutANetworkShowsItsValues() throws IOException, InterruptedException {
+        arguments.add(new Argument("groups", Argument.Type.GROUP, 1));
+        arguments.add(new Argument("groups", Argument.Type.GROUP, 2));
+        arguments.add(new Argument("expected", Argument.Type.NUMBER, 5));
+        arguments.add(new Argument("actual", Argument.Type.TEXT, "<b>6"));
+
+        open(List.of(), "facts");
+
+        assertThat(textsOf("#values td")).isEqualTo("groups = 1, 2|5|<b>6");
         assertNothingWasLoadedOrReported();
     }
 

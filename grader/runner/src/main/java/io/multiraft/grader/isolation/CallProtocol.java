@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 
 /** The messages between two {@linkplain Endpoint endpoints}. The first number of a message tells its kind. */
@@ -30,7 +31,9 @@ final class CallProtocol {
     static Violation modificationViolation(int method) {
         return new Violation(
                 Property.DETERMINISM,
-                "The method " + BoundaryTypes.METHODS.get(method).method().getName() + " modified its arguments.");
+                Text.of(
+                        "run.modified-arguments",
+                        BoundaryTypes.METHODS.get(method).method().getName()));
     }
 
     static void writeCall(MessageWriter out, Endpoint side, int target, int method, Object[] arguments) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ abstract class Endpoint {
     /** The object of this side with this number. */
     final Object own(int number) {
         if (number < 0 || number >= factories.length + passed.size()) {
-            throw new InvalidRecordException("there is no object " + number);
+            throw new InvalidRecordException(Text.of("run.no-such-object", number));
         }
         return number < factories.length ? factories[number] : passed.get(number - factories.length);
     }
@@ -61,18 +62,20 @@ abstract class Endpoint {
     final Object execute(int target, int method, Object[] arguments) throws Throwable {
         boolean isGrader = factories.length == 0;
         if (isGrader && BoundaryTypes.METHODS.get(method).method().getDeclaringClass() == Object.class) {
-            return "an object of the grader"; // the real toString would reveal which test or oracle is calling
+            return Text.format("run.grader-object"); // the real toString would reveal which test or oracle is calling
         }
         try {
             return BoundaryTypes.METHODS.get(method).method().invoke(own(target), arguments);
         } catch (InvocationTargetException e) {
             // Java's own message would name the class of the grader that was called
             throw isGrader && e.getCause() instanceof ClassCastException
-                    ? new ClassCastException("an argument has the wrong type")
+                    ? new ClassCastException(Text.format("run.argument-type"))
                     : e.getCause();
         } catch (IllegalArgumentException e) {
-            throw new InvalidRecordException("the object " + target + " does not have the method "
-                    + BoundaryTypes.METHODS.get(method).method().getName() + " with these arguments");
+            throw new InvalidRecordException(Text.of(
+                    "run.no-such-method",
+                    target,
+                    BoundaryTypes.METHODS.get(method).method().getName()));
         }
     }
 }

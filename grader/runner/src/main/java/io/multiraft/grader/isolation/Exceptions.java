@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
 import java.util.Arrays;
 import java.util.List;
@@ -110,7 +111,7 @@ final class Exceptions {
                 .mapToLong(number -> Long.parseLong(number.group()))
                 .toArray();
         if (numbers.length < 2) {
-            throw new InvalidRecordException("the exception cannot be created");
+            throw new InvalidRecordException(Text.of("run.exception-not-created"));
         }
         return new WrongNumberOfBucketsException(numbers[0], numbers[1]);
     }
@@ -129,8 +130,8 @@ final class Exceptions {
                         type.getConstructor(String.class).newInstance(message.equals("null") ? null : message);
             }
         } catch (ReflectiveOperationException e) {
-            throw new InvalidRecordException("the exception cannot be created");
+            throw new InvalidRecordException(Text.of("run.exception-not-created"));
         }
-        throw new InvalidRecordException("the type of an exception is not allowed");
+        throw new InvalidRecordException(Text.of("run.exception-not-allowed"));
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.isolation;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
@@ -61,7 +62,7 @@ final class MessageReader {
                 return value;
             }
         }
-        throw new InvalidRecordException("a number is too long");
+        throw new InvalidRecordException(Text.of("run.number-too-long"));
     }
 
     long readSigned() {
@@ -73,14 +74,14 @@ final class MessageReader {
     int readNumber(int max) {
         long value = readNumber();
         if (value < 0 || value > max) {
-            throw new InvalidRecordException("the number " + value + " is not between 0 and " + max);
+            throw new InvalidRecordException(Text.of("run.number-out-of-range", value, max));
         }
         return (int) value;
     }
 
     private void require(int bytes) {
         if (buffer.length - position < bytes) {
-            throw new InvalidRecordException("a message ends too early");
+            throw new InvalidRecordException(Text.of("run.message-ends-early"));
         }
     }
 
@@ -118,7 +119,8 @@ final class MessageReader {
             position += length;
             return message;
         } catch (InvalidProtocolBufferException e) {
-            throw new InvalidRecordException("a " + prototype.getClass().getSimpleName() + " cannot be parsed");
+            throw new InvalidRecordException(
+                    Text.of("run.cannot-parse", prototype.getClass().getSimpleName()));
         }
     }
 }

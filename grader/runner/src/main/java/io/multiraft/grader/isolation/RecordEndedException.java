@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import io.multiraft.grader.text.Text;
+
 /**
  * A recording has no more messages. During a test, this means that the process with the submission has ended or has run
  * something else. For a {@link RepeatedIncarnation}, it is the normal end.
  */
-public final class RecordEndedException extends RuntimeException {
+public final class RecordEndedException extends InvalidRecordException {
     private static final long serialVersionUID = 1L;
 
     RecordEndedException() {
-        super("the record ends too early");
+        super(Text.of("run.record-ends-early"));
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
     private final MessageReader record;
     private final List<ReplayedIncarnation> incarnations = new ArrayList<>();
     private long inputBytes;
-    private String problem;
+    private Text problem;
 
     /**
      * Replays a submission in one test.
@@ -58,14 +59,14 @@ public final class ReplayedSubmission extends SubmissionProxy {
             } else if (record.readNumber(CallProtocol.THROW) == CallProtocol.THROW) {
                 throw new ImplementationException(ImplementationException.Kind.CODE, record.readText());
             }
-        } catch (InvalidRecordException | RecordEndedException e) {
-            problem = e.getMessage();
+        } catch (InvalidRecordException e) {
+            problem = e.problem();
             throw e;
         }
     }
 
     /** Why the record is not a valid recording of this test; empty if no problem was found. */
-    public Optional<String> problem() {
+    public Optional<Text> problem() {
         return Optional.ofNullable(problem);
     }
 
@@ -97,9 +98,9 @@ public final class ReplayedSubmission extends SubmissionProxy {
             Endpoint previous = enter(this);
             try {
                 return super.call(target, method, arguments);
-            } catch (InvalidRecordException | RecordEndedException e) {
+            } catch (InvalidRecordException e) {
                 if (problem == null) { // later problems are consequences of the first one
-                    problem = String.valueOf(e.getMessage());
+                    problem = e.problem();
                 }
                 throw e;
             } finally {
@@ -111,7 +112,7 @@ public final class ReplayedSubmission extends SubmissionProxy {
         void onSent(byte[] buffer, int length) {
             inputBytes += length;
             if (inputBytes > MAX_REPLAYED_BYTES) {
-                throw new InvalidRecordException("the servers have read too much");
+                throw new InvalidRecordException(Text.of("run.read-too-much"));
             } else if (!isOverInputLimit()) {
                 block.append(buffer, 0, length);
             }

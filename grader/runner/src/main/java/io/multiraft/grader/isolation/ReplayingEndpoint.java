@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import io.multiraft.grader.text.Text;
 import java.util.List;
 
 /**
@@ -37,7 +38,7 @@ abstract class ReplayingEndpoint extends Endpoint {
 
     private void beginWork() {
         if (isBusy) {
-            throw new InvalidRecordException("a message begins before the previous one is complete");
+            throw new InvalidRecordException(Text.of("run.message-incomplete"));
         }
         isBusy = true;
     }
@@ -72,7 +73,7 @@ abstract class ReplayingEndpoint extends Endpoint {
                 return result;
             } else if (kind == CallProtocol.RETHROW) {
                 endCall(start);
-                throw thrown == null ? new InvalidRecordException("there is no exception to throw again") : thrown;
+                throw thrown == null ? new InvalidRecordException(Text.of("run.nothing-to-rethrow")) : thrown;
             } else if (kind == CallProtocol.MODIFIED) {
                 endCall(start);
                 throw CallProtocol.modificationViolation(method);
@@ -99,10 +100,10 @@ abstract class ReplayingEndpoint extends Endpoint {
             value = Values.read(in, this, 0);
         } catch (ClassCastException | NullPointerException | ArithmeticException | IllegalArgumentException e) {
             throw new InvalidRecordException(
-                    "a value is not valid: " + e.getClass().getSimpleName());
+                    Text.of("run.invalid-value", e.getClass().getSimpleName()));
         }
         if (!declared.allows(value)) {
-            throw new InvalidRecordException("a value is not of the type " + declared);
+            throw new InvalidRecordException(Text.of("run.value-type", declared));
         }
         return value;
     }
@@ -119,7 +120,7 @@ abstract class ReplayingEndpoint extends Endpoint {
         isBusy = false;
         try {
             result = execute(target, method, arguments);
-        } catch (InvalidRecordException | RecordEndedException e) {
+        } catch (InvalidRecordException e) {
             isBusy = true;
             throw e;
         } catch (Throwable e) {

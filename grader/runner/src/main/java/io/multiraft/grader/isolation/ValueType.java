@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.Internal;
 import com.google.protobuf.MessageLite;
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -142,7 +143,7 @@ abstract sealed class ValueType {
             try {
                 return constructor.newInstance(components);
             } catch (ReflectiveOperationException | IllegalArgumentException e) {
-                throw new InvalidRecordException("the components of a " + type.getSimpleName() + " are not valid");
+                throw new InvalidRecordException(Text.of("run.invalid-components", type.getSimpleName()));
             }
         }
 
@@ -159,7 +160,7 @@ abstract sealed class ValueType {
             for (int i = 0; i < types.length; i++) {
                 components[i] = Values.read(in, side, depth);
                 if (!types[i].allows(components[i])) {
-                    throw new InvalidRecordException("a component of a " + type.getSimpleName() + " has another type");
+                    throw new InvalidRecordException(Text.of("run.component-type", type.getSimpleName()));
                 }
             }
             return create(components);

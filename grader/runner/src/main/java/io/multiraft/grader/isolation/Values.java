@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -140,7 +141,7 @@ final class Values {
     /** Reads a value that was passed to {@code side}. {@code depth} is its nesting depth, from 0. */
     static Object read(MessageReader in, Endpoint side, int depth) {
         if (depth > MAX_DEPTH) {
-            throw new InvalidRecordException("a value is nested too deeply");
+            throw new InvalidRecordException(Text.of("run.nested-too-deeply"));
         }
         int kind = in.readNumber(FIRST_TYPE + ValueType.ALL.size() - 1);
         return switch (kind) {
@@ -178,7 +179,7 @@ final class Values {
     private static Object readSet(MessageReader in, Endpoint side, int depth) {
         List<Object> elements = readElements(in, side, depth);
         if (new TreeSet<>(elements).size() < elements.size()) {
-            throw new InvalidRecordException("a set contains an element twice");
+            throw new InvalidRecordException(Text.of("run.element-twice"));
         }
         return Collections.unmodifiableSet(new LinkedHashSet<>(elements));
     }
@@ -187,7 +188,7 @@ final class Values {
         List<Object> keys = readElements(in, side, depth);
         List<Object> values = readElements(in, side, depth);
         if (keys.size() != values.size()) {
-            throw new InvalidRecordException("a map has " + keys.size() + " keys and " + values.size() + " values");
+            throw new InvalidRecordException(Text.of("run.uneven-map", keys.size(), values.size()));
         }
         SortedMap<Object, Object> map = new TreeMap<>();
         for (int i = 0; i < keys.size(); i++) {

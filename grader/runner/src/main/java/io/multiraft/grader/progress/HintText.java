@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,25 +21,28 @@ import java.util.Optional;
 public record HintText(String topic, List<String> levels, Optional<String> place) {
 
     /** The hint for a failed test. */
-    public static HintText forFailure(
-            Path home, Property property, String step, String test, String title, String message) {
-        return of(home, "\"" + title + "\" (" + property + ")", Hints.forFailure(property, step, test, message));
+    public static HintText forFailure(Path home, Hint hint, String title, Property property) {
+        return of(home, Text.format("report.failure-topic", title, property), hint);
     }
 
     /** The hint that explains how to begin a step. */
     public static HintText forStep(Path home, String step) {
-        return of(home, "step " + step, Hints.forStep(step));
+        return of(home, Text.format("report.step-topic", step), Hints.forStep(step));
     }
 
     private static HintText of(Path home, String topic, Hint hint) {
         Optional<String> place = hint.method().flatMap(method -> SourceMethods.locate(home, method));
-        String method = hint.method().isEmpty()
-                ? ""
-                : "Look at " + hint.method().get()
-                        + place.map(found -> " (" + found + ")").orElse("") + ". ";
+        Text method = hint.method()
+                .map(name -> place.isEmpty()
+                        ? Text.of("report.look-at", name)
+                        : Text.of("report.look-at-place", name, place.get()))
+                .orElse(Text.EMPTY);
         return new HintText(
                 topic,
-                List.of(hint.question().toString(), hint.ruleWithReferences().toString(), method + hint.check()),
+                List.of(
+                        hint.question().toString(),
+                        hint.ruleWithReferences().toString(),
+                        Text.sentences(method, hint.check()).toString()),
                 place);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.progress;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.ImplementationChoice;
 
@@ -9,17 +10,20 @@ import io.multiraft.grader.load.ImplementationChoice;
  *
  * @param property violated property; null if none was
  * @param message what the report says about the failure
+ * @param hint id of the hint for the failure; null if there is none, or if an earlier release has stored the failure
  * @param seed seed of the failed run; the seed of the whole grading if the failure does not belong to one run
  * @param schedule file with the fault schedule of this run; null if it had none
  * @param replayable whether the failure belongs to one run, which can be repeated
  * @param implementation the code that was tested
  */
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record LastFailure(
         String step,
         String test,
         String title,
         Property property,
         String message,
+        String hint,
         long seed,
         String schedule,
         boolean replayable,

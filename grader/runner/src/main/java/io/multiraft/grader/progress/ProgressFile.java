@@ -2,7 +2,10 @@
 package io.multiraft.grader.progress;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.Hint;
+import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
@@ -14,6 +17,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,9 +36,9 @@ import java.util.stream.Collectors;
 public final class ProgressFile {
     private static final String OWN_CODE = "mine";
 
-    /** The last result of a test; {@code sources} is a hash of the code that was tested. */
+    /** The last result of a test; {@code hint} is the id of its hint, {@code sources} a hash of the code that was tested. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record StoredResult(Status status, long points, Property property, String message, String sources) {}
+    record StoredResult(Status status, long points, Property property, String hint, String sources) {}
 
     /** How many levels of a hint the student has already seen. */
     record SeenHint(String hint, int levels) {}
@@ -45,17 +49,18 @@ public final class ProgressFile {
         static final Content EMPTY = new Content(null, Map.of(), null, null);
     }
 
+    private final Path home;
     private final Path file;
     private final Map<String, String> sourceHashByLab;
     private Content content;
 
     /** Reads the file of the repository {@code home}, and computes the hashes of the student's present code. */
     public ProgressFile(Path home) {
+        this.home = home;
         this.file = home.resolve(".lab/progress.json");
         this.content = read(file);
-        this.sourceHashByLab = LabStep.ALL.stream()
-                .map(LabStep::lab)
-                .distinct()
+        this.sourceHashByLab = LabDescription.ALL.stream()
+                .map(LabDescription::name)
                 .collect(Collectors.toMap(lab -> lab, lab -> sourceHash(home, lab)));
     }
 
@@ -97,9 +102,7 @@ public final class ProgressFile {
                         .forEach(step -> step.tests()
                                 .forEach(test ->
                                         results.put(test.name(), stored(test, sourceHashByLab.get(lab.lab())))));
-                currentStep = firstIncomplete(lab.steps())
-                        .orElse(lab.steps().get(lab.steps().size() - 1))
-                        .step();
+                currentStep = reachedStep(lab).orElse(currentStep);
             }
         }
         write(new Content(currentStep, results, content.failure(), content.seenHint()));
@@ -112,18 +115,26 @@ public final class ProgressFile {
         write(new Content(content.currentStep(), content.results(), failure, content.seenHint()));
     }
 
-    private static Optional<GradeReport.Step> firstIncomplete(List<GradeReport.Step> steps) {
-        return steps.stream().filter(step -> step.status() != Status.PASSED).findFirst();
+    /** The first required step that has not passed, or else the last one; empty if all graded steps are optional. */
+    private static Optional<String> reachedStep(GradeReport.Lab lab) {
+        return lab.steps().stream()
+                .filter(step ->
+                        LabStep.find(step.step()).filter(LabStep::optional).isEmpty())
+                .reduce((earlier, later) -> earlier.status() == Status.PASSED ? later : earlier)
+                .map(GradeReport.Step::step);
+    }
+
+    private static String hintId(GradeReport.Test test) {
+        return test.failure() == null || test.failure().property() == null
+                ? null
+                : Hints.forFinding(test.failure().finding(), test.step(), test.name())
+                        .id();
     }
 
     private static StoredResult stored(GradeReport.Test test, String sources) {
         GradeReport.Failure failure = test.failure();
         return new StoredResult(
-                test.status(),
-                test.earned(),
-                failure == null ? null : failure.property(),
-                failure == null ? null : failure.message(),
-                sources);
+                test.status(), test.earned(), failure == null ? null : failure.property(), hintId(test), sources);
     }
 
     /**
@@ -154,6 +165,7 @@ public final class ProgressFile {
                         test.title(),
                         test.failure().property(),
                         test.failure().message(),
+                        hintId(test),
                         test.seed(),
                         test.failure().schedule(),
                         test.failure().replay() != null,
@@ -178,16 +190,22 @@ public final class ProgressFile {
         return Optional.ofNullable(content.failure());
     }
 
-    /** The property that {@code test} violated when it was run the last time; empty if there was none. */
-    public Optional<Property> violatedProperty(String test) {
-        return Optional.ofNullable(content.results().get(test)).map(StoredResult::property);
+    /** The hint for the last run of {@code test}; empty if it has violated no property. */
+    public Optional<HintText> hintFor(TestCase test) {
+        return Optional.ofNullable(content.results().get(test.name()))
+                .filter(result -> result.property() != null)
+                .map(result -> hint(result.hint(), result.property(), test.step(), test.name(), test.title()));
     }
 
-    /** Why {@code test} did not pass when it was run the last time; null if it passed or was never run. */
-    public String failureMessage(String test) {
-        return Optional.ofNullable(content.results().get(test))
-                .map(StoredResult::message)
-                .orElse(null);
+    /** The hint for a failure that has violated a property. */
+    public HintText hintFor(LastFailure failure) {
+        return hint(failure.hint(), failure.property(), failure.step(), failure.test(), failure.title());
+    }
+
+    /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
+    private HintText hint(String id, Property property, String step, String test, String title) {
+        Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
+        return HintText.forFailure(home, hint, title, property);
     }
 
     /** The last results of all steps; {@code tests} are all graded tests. */
@@ -221,15 +239,18 @@ public final class ProgressFile {
                                 results.stream().map(StoredResult::status).toList()),
                 passed,
                 tests.size(),
-                results.stream().anyMatch(result -> !result.sources().equals(sourceHashByLab.get(step.lab()))));
+                results.stream().anyMatch(result -> !result.sources().equals(sourceHashByLab.get(step.lab()))),
+                step.optional());
     }
 
     /**
      * The step that the student is working on: the first incomplete step at or after the step that the last grading
-     * reached. If there is none, returns the first incomplete step overall; empty if all steps are complete.
+     * reached. If there is none, returns the first incomplete step overall; empty if all steps are complete. Optional steps
+     * are left out.
      */
     public Optional<StepProgress> currentStep(Collection<TestCase> tests) {
-        List<StepProgress> steps = steps(tests);
+        List<StepProgress> steps =
+                steps(tests).stream().filter(step -> !step.optional()).toList();
         int start = steps.stream().map(StepProgress::step).toList().indexOf(content.currentStep());
         return steps.stream()
                 .skip(Math.max(0, start))

@@ -15,9 +15,18 @@ import io.multiraft.grader.report.GradeReport.Status;
  * @param passed number of tests that have passed
  * @param tests number of all tests
  * @param outdated whether the code has changed since at least one of the tests was run
+ * @param optional whether the step does not count for its lab
  */
 public record StepProgress(
-        String step, String title, long score, long max, Status status, long passed, long tests, boolean outdated) {
+        String step,
+        String title,
+        long score,
+        long max,
+        Status status,
+        long passed,
+        long tests,
+        boolean outdated,
+        boolean optional) {
 
     /** Whether all points are earned. */
     public boolean isComplete() {

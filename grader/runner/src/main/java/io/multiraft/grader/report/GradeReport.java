@@ -2,14 +2,20 @@
 package io.multiraft.grader.report;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -82,11 +88,12 @@ public record GradeReport(
             @JsonIgnore TestKind kind) {}
 
     /**
-     * Why a test did not pass. Components that are not known are null or 0.
+     * Why a test did not pass. Components that are not known are null or 0. A stored report has the words of its texts
+     * and not the texts themselves, so that reading it needs no key of the catalogue.
      *
      * @param property violated property
      * @param layer label of the faulty layer
-     * @param message facts about the failure
+     * @param message the words of the facts, in one line
      * @param schedule file with the fault schedule of the failed run
      * @param trace file with the trace of the failed run
      * @param picture HTML page that shows the failed run as a diagram
@@ -96,8 +103,14 @@ public record GradeReport(
      * @param story description of the failed run, one line per fault or event
      * @param hint a question that leads to the usual cause of such a violation
      * @param handout section of the handout about this step
+     * @param kind see {@link Finding#kind}
+     * @param rules see {@link Finding#rules}
+     * @param arguments the values in the facts
+     * @param events numbers of the events that the failure is about
+     * @param facts what has happened; only the words if the report was read from a file
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Failure(
             Property property,
             String layer,
@@ -110,25 +123,156 @@ public record GradeReport(
             long atEvent,
             List<String> story,
             String hint,
-            String handout) {
+            String handout,
+            String kind,
+            List<String> rules,
+            List<Argument> arguments,
+            List<Long> events,
+            @JsonIgnore Text facts) {
+
+        /** A longer message is cut off. */
+        public static final int MAX_MESSAGE_LENGTH = 1_000;
+
+        private static final int MAX_ARGUMENTS = 100;
+
+        private static final Text SKIPPING = Text.of("run.skipped");
 
         /** Begins the message of a skipped test; the reason follows. */
-        public static final String SKIPPED =
-                "not run, because other tests of this step have failed for the same reason: ";
+        public static final String SKIPPED = SKIPPING.toString();
 
-        /** Whether the test was skipped, because other tests of its step had already failed for the same reason. */
-        boolean wasSkipped() {
-            return message.startsWith(SKIPPED);
+        /** Adds what the report of an earlier release does not have. */
+        public Failure {
+            kind = kind == null ? EarlierReports.kindOf(message) : kind;
+            rules = Objects.requireNonNullElse(rules, List.of());
+            arguments = Objects.requireNonNullElse(arguments, List.of());
+            events = Objects.requireNonNullElse(events, List.of());
+            facts = Objects.requireNonNullElse(facts, Text.verbatim(message));
         }
 
-        /** The message without {@link #SKIPPED}. */
-        String reason() {
-            return wasSkipped() ? message.substring(SKIPPED.length()) : message;
+        /** A failure of which only the words are known. */
+        public Failure(
+                Property property,
+                String layer,
+                String message,
+                String schedule,
+                String trace,
+                String picture,
+                String replay,
+                double atSeconds,
+                long atEvent,
+                List<String> story,
+                String hint,
+                String handout) {
+            this(
+                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, hint,
+                    handout, null, null, null, null, null);
         }
 
         /** A failure about which only {@code message} is known. */
         public static Failure ofMessage(String message) {
-            return new Failure(null, null, message, null, null, null, null, 0, 0, List.of(), null, null);
+            return of(Text.verbatim(message));
+        }
+
+        /** Why a test did not pass, although it has violated no property. */
+        public static Failure of(Text reason) {
+            return of(new Finding(null, reason), null, Run.NONE, null, null);
+        }
+
+        /** The failure with this finding; {@code layer}, {@code hint} and {@code handout} may be null. */
+        public static Failure of(Finding finding, String layer, Run run, Text hint, String handout) {
+            Text facts = finding.facts();
+            return new Failure(
+                    finding.property(),
+                    layer,
+                    singleLine(facts),
+                    run.schedule(),
+                    run.trace(),
+                    run.picture(),
+                    run.replay(),
+                    run.micros() / 1e6,
+                    run.events(),
+                    run.story().stream()
+                            .map(line -> UntrustedText.printable(line.toString()))
+                            .toList(),
+                    hint == null ? null : hint.toString(),
+                    handout,
+                    facts.has(SKIPPING.key()) ? SKIPPING.key() : finding.kind(),
+                    finding.rules(),
+                    facts.arguments().stream()
+                            .distinct()
+                            .limit(MAX_ARGUMENTS)
+                            .map(Failure::printable)
+                            .toList(),
+                    Stream.concat(
+                                    finding.events().stream(),
+                                    run.endedByEvent() ? Stream.of(run.events()) : Stream.empty())
+                            .distinct()
+                            .toList(),
+                    facts);
+        }
+
+        private static Argument printable(Argument argument) {
+            return argument.value() instanceof String string
+                    ? new Argument(argument.name(), argument.type(), UntrustedText.printable(string))
+                    : argument;
+        }
+
+        /** The words of {@code facts}, parts of which may come from code under test, as one line of limited length. */
+        public static String singleLine(Text facts) {
+            String words = facts.toString();
+            String start = words.length() <= MAX_MESSAGE_LENGTH ? words : words.substring(0, MAX_MESSAGE_LENGTH) + " …";
+            return start.replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
+        }
+
+        /** The facts about a test that is skipped, because other tests of its step have failed for this reason. */
+        public static Text skipped(Text reason) {
+            return Text.concat(SKIPPING, reason);
+        }
+
+        /** Whether the test was skipped, because other tests of its step had already failed for the same reason. */
+        public boolean wasSkipped() {
+            return kind.equals(SKIPPING.key());
+        }
+
+        /** Whether the test was not run, because it needs the student's own code of an earlier lab, which fails. */
+        public boolean needsEarlierLab() {
+            return kind.equals("run.needs-earlier-lab");
+        }
+
+        /** The facts, without the remark that the test was skipped. */
+        Text reason() {
+            return facts.replace(SKIPPING, Text.EMPTY);
+        }
+
+        /** The violation as data. */
+        public Finding finding() {
+            return new Finding(property, facts);
+        }
+
+        /** This failure without its files and its replay command, which reveal the seed. */
+        public Failure withoutFiles() {
+            return new Failure(
+                    property, layer, message, null, null, null, null, atSeconds, atEvent, story, hint, handout, kind,
+                    rules, arguments, events, facts);
+        }
+
+        /**
+         * The failed run, with the files and the command that {@link Failure} describes.
+         *
+         * @param events number of events until the failure
+         * @param endedByEvent whether the last of them caused it
+         */
+        public record Run(
+                long micros,
+                long events,
+                boolean endedByEvent,
+                List<Text> story,
+                String schedule,
+                String trace,
+                String picture,
+                String replay) {
+            /** Stands for a failure that no single run shows. */
+            public static final Run NONE = new Run(0, 0, false, List.of(), null, null, null, null);
         }
     }
 

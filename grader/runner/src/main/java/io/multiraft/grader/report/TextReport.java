@@ -2,10 +2,10 @@
 package io.multiraft.grader.report;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Prints a {@link GradeReport} as text. */
 public final class TextReport {
@@ -30,7 +30,7 @@ public final class TextReport {
     private final boolean showsCoverage;
 
     /** The reasons of failures that were already printed, each with the step in which it was printed first. */
-    private final Map<String, String> printedReasons = new HashMap<>();
+    private final Map<Text, String> printedReasons = new HashMap<>();
 
     /**
      * Creates a report that is printed to {@code out}.
@@ -46,7 +46,7 @@ public final class TextReport {
 
     /** Prints {@code report}; the grading took {@code wallSeconds}. */
     public void print(GradeReport report, double wallSeconds) {
-        report.notes().forEach(note -> out.println("note: " + note));
+        report.notes().forEach(note -> out.println(Text.format("report.note", note)));
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
             printWithPoints(lab.lab() + "  (" + describe(lab.layers()) + ")", lab.score(), lab.max());
@@ -59,12 +59,17 @@ public final class TextReport {
     }
 
     private static String describe(Map<String, String> layers) {
-        StringBuilder text = new StringBuilder();
-        layers.forEach((layer, implementation) -> text.append(text.length() == 0 ? "" : ", ")
-                .append(layer)
-                .append(": ")
-                .append(implementation));
-        return UntrustedText.printable(text.toString());
+        return UntrustedText.printable(layers.entrySet().stream()
+                .map(layer -> layer.getKey() + ": " + layer.getValue())
+                .collect(Collectors.joining(", ")));
+    }
+
+    private void print(int indent, Text line) {
+        out.println(" ".repeat(indent) + line);
+    }
+
+    private static String number(String format, Number value) {
+        return String.format(Locale.ROOT, format, value);
     }
 
     private void printWithPoints(String text, long score, long max) {
@@ -84,8 +89,11 @@ public final class TextReport {
         if (step.tests().size() > 1 && allFailedForSameReason(step.tests())) {
             String earlierStep =
                     printedReasons.putIfAbsent(reasonKey(step.tests().get(0)), step.step());
-            out.println("      all " + step.tests().size() + " tests failed for the same reason"
-                    + (earlierStep == null ? ":" : " as in step " + earlierStep));
+            print(
+                    6,
+                    earlierStep == null
+                            ? Text.of("report.same-reason", step.tests().size())
+                            : Text.of("report.same-reason-as-step", step.tests().size(), earlierStep));
             if (earlierStep == null) {
                 printReason(step.tests().get(0).failure());
             }
@@ -95,18 +103,17 @@ public final class TextReport {
     }
 
     private void printNextTask(GradeReport.Step step) {
-        // for example "1A: start an election in a new term"
-        String stepAndTask = step.tests().stream()
+        GradeReport.Failure task = step.tests().stream()
                 .filter(test -> test.status() == Status.NOT_STARTED)
                 .findFirst()
                 .orElseThrow()
-                .failure()
-                .message();
-        out.println("      to do in step " + stepAndTask);
-        if (!stepAndTask.startsWith(step.step()) || step.unwrittenMethods().isEmpty()) {
+                .failure();
+        print(6, Text.of("report.to-do", task.message()));
+        if (task.arguments().stream().noneMatch(argument -> argument.value().equals(step.step()))
+                || step.unwrittenMethods().isEmpty()) {
             return; // the task belongs to an earlier step, or all methods of this step are written
         }
-        out.println("      methods to write:");
+        print(6, Text.of("report.methods-to-write"));
         int placeWidth = 1; // a format must not have a width of 0
         int nameWidth = 1;
         for (UnwrittenMethod method : step.unwrittenMethods()) {
@@ -126,11 +133,11 @@ public final class TextReport {
 
     private static String describe(Status status) {
         return switch (status) {
-            case PASSED -> "passed";
-            case FAILED -> "failed";
-            case NOT_STARTED -> "not started";
-            case INCONCLUSIVE -> "inconclusive";
-            case ERROR -> "error in the grader";
+            case PASSED -> Text.format("report.passed");
+            case FAILED -> Text.format("report.failed");
+            case NOT_STARTED -> Text.format("report.not-started");
+            case INCONCLUSIVE -> Text.format("report.inconclusive");
+            case ERROR -> Text.format("report.grader-error");
         };
     }
 
@@ -143,15 +150,20 @@ public final class TextReport {
      * Identifies the reason of a failure. Crashes at the same place in the code, such as {@code RaftLog.java:41}, have
      * the same reason, although the rest of the message differs from test to test.
      */
-    private static String reasonKey(GradeReport.Test test) {
-        String reason = test.failure().reason();
-        Matcher place = PLACE_IN_CODE.matcher(reason);
-        return test.failure().property() == Property.CRASH && place.find() ? place.group() : reason;
+    private static Text reasonKey(GradeReport.Test test) {
+        GradeReport.Failure failure = test.failure();
+        return failure.arguments().stream()
+                .filter(argument -> failure.property() == Property.CRASH)
+                .flatMap(argument ->
+                        PLACE_IN_CODE.matcher(argument.value().toString()).results())
+                .findFirst()
+                .map(place -> Text.verbatim(place.group()))
+                .orElseGet(() -> failure.wasSkipped() ? failure.facts() : GradeReport.Failure.skipped(failure.facts()));
     }
 
     /** Prints a reason, shortened if it is long. {@link #printPrimaryFailure} describes one failure in full. */
     private void printReason(GradeReport.Failure failure) {
-        String reason = failure.reason();
+        String reason = GradeReport.Failure.singleLine(failure.reason());
         if (reason.length() > MAX_REASON_LENGTH) {
             int end = reason.lastIndexOf(". ", MAX_REASON_LENGTH);
             reason = end > MAX_REASON_LENGTH / 3
@@ -163,26 +175,27 @@ public final class TextReport {
 
     private void printTest(GradeReport.Test test) {
         String mark = switch (test.status()) {
-            case PASSED -> "ok  ";
-            case FAILED -> "FAIL";
-            case NOT_STARTED -> "todo";
-            case INCONCLUSIVE -> "inconclusive";
-            case ERROR -> "ERROR";
+            case PASSED -> Text.format("report.mark-passed");
+            case FAILED -> Text.format("report.mark-failed");
+            case NOT_STARTED -> Text.format("report.mark-not-started");
+            case INCONCLUSIVE -> Text.format("report.inconclusive");
+            case ERROR -> Text.format("report.mark-error");
         };
         boolean isRepeated = test.status() != Status.NOT_STARTED
                 && test.failure() != null
                 && printedReasons.containsKey(reasonKey(test));
         printWithPoints(
-                "      " + mark + " " + test.title() + (isRepeated ? " (same reason as an earlier test)" : ""),
+                String.format(
+                        "      %-4s %s", mark, isRepeated ? Text.of("report.repeated", test.title()) : test.title()),
                 test.earned(),
                 test.points());
         if (test.status() == Status.NOT_STARTED) {
-            out.println("             to do in step " + test.failure().message());
+            print(13, Text.of("report.to-do", test.failure().message()));
         } else if (test.failure() != null && printedReasons.putIfAbsent(reasonKey(test), test.step()) == null) {
             printReason(test.failure());
         }
         if (showsCoverage && !test.coverage().isEmpty()) {
-            out.println("             coverage of " + Quantity.of(test.runs(), "run") + ": " + test.coverage());
+            print(13, Text.of("report.coverage", test.runs(), test.coverage()));
         }
     }
 
@@ -193,36 +206,44 @@ public final class TextReport {
             int more = PrimaryFailure.failedTests(report).size() - 1;
             if (more > 0) {
                 out.println();
-                out.println(more + (more == 1 ? " more test" : " more tests")
-                        + " failed. Fix the failure above first, it may be the cause.");
+                out.println(Text.format("report.more-failed", more));
             }
         });
     }
 
     private void printFailure(GradeReport.Test test, GradeReport.Failure failure) {
         out.println();
-        out.println("Fix this first (step " + test.step() + "): " + test.title());
+        out.println(Text.format("report.fix-first", test.step(), test.title()));
         if (failure.property() != null) {
             printIfKnown(
-                    "violated", failure.property() + ". " + failure.property().meaning());
-            printIfKnown("layer", failure.layer());
+                    Text.format("report.label-violated"),
+                    Text.format(
+                            "report.property",
+                            failure.property(),
+                            failure.property().meaning()));
+            printIfKnown(Text.format("report.label-layer"), failure.layer());
         }
-        printIfKnown("details", failure.message());
+        printIfKnown(Text.format("report.label-details"), failure.message());
         if (failure.replay() != null) {
             printIfKnown(
-                    "time",
-                    String.format(
-                            Locale.ROOT, "%.3f s of virtual time, event %d", failure.atSeconds(), failure.atEvent()));
+                    Text.format("report.label-time"),
+                    Text.format("report.at", number("%.3f", failure.atSeconds()), failure.atEvent()));
         }
         // Only randomized tests have a schedule. For them, failure.story() is the list of faults. For all other tests,
         // it is the list of events.
-        printParagraphs(out, WIDTH, failure.schedule() == null ? "events" : "faults", failure.story());
-        printIfKnown("hint", failure.hint() == null ? null : failure.hint() + " (For more, enter ./lab hint.)");
-        printIfKnown("handout", failure.handout());
-        printIfKnown("replay", failure.replay());
-        printIfKnown("trace", failure.trace());
+        printParagraphs(
+                out,
+                WIDTH,
+                failure.schedule() == null ? Text.format("report.label-events") : Text.format("report.label-faults"),
+                failure.story());
         printIfKnown(
-                "picture",
+                Text.format("report.label-hint"),
+                failure.hint() == null ? null : Text.format("report.more-hints", failure.hint()));
+        printIfKnown(Text.format("report.label-handout"), failure.handout());
+        printIfKnown(Text.format("report.label-replay"), failure.replay());
+        printIfKnown(Text.format("report.label-trace"), failure.trace());
+        printIfKnown(
+                Text.format("report.label-picture"),
                 failure.picture() == null
                         ? null
                         : home.resolve(failure.picture()).toUri().toString());
@@ -284,16 +305,15 @@ public final class TextReport {
             }
         }
         out.println();
-        out.println(String.format(
-                Locale.ROOT,
-                "%,d %s with %,d events and %,.0f s of virtual time took %.1f s (%,.0f events/s). Seed: %s",
+        out.println(Text.format(
+                "report.totals",
                 runs,
-                runs == 1 ? "run" : "runs",
-                events,
-                virtualSeconds,
-                wallSeconds,
-                events / Math.max(0.001, wallSeconds),
-                report.seed() == 0 ? "secret" : report.seed())); // GradeReport.seed() is 0 if the seed is secret
-        printWithPoints("total", report.score(), report.max());
+                number("%,d", runs),
+                number("%,d", events),
+                number("%,.0f", virtualSeconds),
+                number("%.1f", wallSeconds),
+                number("%,.0f", events / Math.max(0.001, wallSeconds)),
+                report.seed() == 0 ? Text.of("report.secret") : report.seed()));
+        printWithPoints(Text.format("report.total"), report.score(), report.max());
     }
 }

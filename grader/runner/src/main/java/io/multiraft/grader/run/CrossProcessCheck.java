@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,12 +46,7 @@ final class CrossProcessCheck implements AutoCloseable {
         CompletableFuture<Boolean> same = sameTraceHash.get(test);
         return same == null || same.join()
                 ? outcome
-                : new RunOutcome.FailedOutsideRun(
-                        outcome.totals(),
-                        Property.DETERMINISM,
-                        "the same runs gave different results in a second Java process: the code depends on the"
-                                + " iteration order of a hash set or map whose elements have no hashCode method of"
-                                + " their own");
+                : new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, Text.of("run.hash-order"));
     }
 
     @Override

@@ -9,7 +9,8 @@ import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
-import java.nio.file.Files;
+import io.multiraft.grader.text.Text;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -36,20 +37,18 @@ final class EarlierLabResults {
      * @param nextTask what the student should write next, taken from the first {@code TodoException}; empty if there is
      *     nothing to write, or if the student must fix a bug first
      */
-    record LabResult(Map<String, String> problems, String nextTask) {
+    record LabResult(Map<String, Text> problems, Text nextTask) {
 
         /**
-         * Describes the first problem that concerns the whole lab or one of {@code requiredSteps} (null means all
+         * Describes the first problem that concerns the whole lab or one of {@code requiredSteps} (none means all
          * steps); empty if there is none.
          */
-        Optional<String> firstProblem(Set<String> requiredSteps) {
+        Optional<Text> firstProblem(List<String> requiredSteps) {
             return problems.entrySet().stream()
-                    .filter(problem -> requiredSteps == null
+                    .filter(problem -> requiredSteps.isEmpty()
                             || problem.getKey().equals(ALL_STEPS)
                             || requiredSteps.contains(problem.getKey()))
-                    .map(problem -> problem.getKey().equals(ALL_STEPS)
-                            ? problem.getValue()
-                            : problem.getKey() + " " + problem.getValue())
+                    .map(Map.Entry::getValue)
                     .findFirst();
         }
     }
@@ -74,7 +73,7 @@ final class EarlierLabResults {
             BiFunction<String, ImplementationChoice, GradeReport> quickGrading) {
         this.compiler = compiler;
         // The base seed can be secret, so the file name contains a value derived from it instead of the seed itself.
-        this.fileSuffix = "-" + seeds.of("earlier labs", 0) + (isIsolated ? "-isolated" : "") + ".json";
+        this.fileSuffix = "-" + seeds.of("earlier-labs", 0) + (isIsolated ? "-isolated" : "") + ".json";
         this.quickGrading = quickGrading;
     }
 
@@ -97,73 +96,75 @@ final class EarlierLabResults {
         try {
             classes = compiler.compile(choice, layer);
         } catch (ImplementationException e) {
-            String problem = e.kind() == ImplementationException.Kind.CODE
-                    ? "your code does not compile"
-                    : "your code for this lab was not found";
-            return new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ "");
+            Text problem = e.kind() == ImplementationException.Kind.CODE
+                    ? Text.of("run.earlier-lab-does-not-compile")
+                    : Text.of("run.earlier-lab-missing");
+            return new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ Text.EMPTY);
         }
         return results.computeIfAbsent(classes, key -> loadOrGrade(layer, choice, key));
     }
 
     private LabResult loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
         Path file = Path.of(classes.folder()).resolve("problems-" + layer.label() + fileSuffix);
-        if (Files.exists(file)) {
+        try {
             return Json.read(file, LabResult.class);
+        } catch (UncheckedIOException e) { // there is no such file yet, or another release has written it
+            LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
+            Json.write(file, result);
+            return result;
         }
-        LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
-        Json.write(file, result);
-        return result;
     }
 
     /** The problems and the next task in {@code report}; {@code hiddenTests} contains the names of hidden tests. */
     static LabResult summarize(GradeReport report, Set<String> hiddenTests) {
-        Map<String, String> problems = new TreeMap<>();
+        Map<String, Text> problems = new TreeMap<>();
         boolean hasFailedStep = false;
         for (GradeReport.Lab lab : report.labs()) {
             for (GradeReport.Step step : lab.steps()) {
                 if (step.status() == GradeReport.Status.NOT_STARTED) {
-                    problems.put(step.step(), "is not started");
+                    problems.put(step.step(), Text.of("run.step-not-started", step.step()));
                 } else {
-                    whyStepDoesNotPass(step.tests(), hiddenTests)
-                            .ifPresent(reason -> problems.put(step.step(), reason));
+                    whyStepDoesNotPass(step, hiddenTests).ifPresent(reason -> problems.put(step.step(), reason));
                 }
                 if (step.status() != GradeReport.Status.PASSED && step.status() != GradeReport.Status.NOT_STARTED) {
                     hasFailedStep = true;
                 }
             }
         }
-        return new LabResult(problems, hasFailedStep ? "" : firstTask(report, hiddenTests));
+        return new LabResult(problems, hasFailedStep ? Text.EMPTY : firstTask(report, hiddenTests));
     }
 
     /** Ignores hidden tests, because a submission could describe them in a {@code TodoException}. */
-    private static String firstTask(GradeReport report, Set<String> hiddenTests) {
+    private static Text firstTask(GradeReport report, Set<String> hiddenTests) {
         return report.labs().stream()
                 .flatMap(lab -> lab.steps().stream())
                 .flatMap(step -> step.tests().stream())
                 .filter(test -> test.status() == GradeReport.Status.NOT_STARTED && !hiddenTests.contains(test.name()))
                 .findFirst()
-                .map(test -> test.failure().message())
-                .orElse("");
+                .map(test -> test.failure().facts())
+                .orElse(Text.EMPTY);
     }
 
     /**
-     * Returns why a step does not pass, for example "is not finished". The first test that does not pass determines the
+     * Returns why a step does not pass. The first test that does not pass determines the
      * reason. Empty if all tests pass. The reason of a hidden test is left out, because a submission can choose it.
      */
-    private static Optional<String> whyStepDoesNotPass(List<GradeReport.Test> tests, Set<String> hiddenTests) {
-        return tests.stream()
+    private static Optional<Text> whyStepDoesNotPass(GradeReport.Step step, Set<String> hiddenTests) {
+        return step.tests().stream()
                 .filter(test -> test.status() != GradeReport.Status.PASSED)
                 .findFirst()
-                .map(test -> hiddenTests.contains(test.name()) ? "does not pass a hidden test" : describeFailure(test));
+                .map(test -> hiddenTests.contains(test.name())
+                        ? Text.of("run.step-fails-hidden-test", step.step())
+                        : describeFailure(step.step(), test));
     }
 
-    private static String describeFailure(GradeReport.Test test) {
+    private static Text describeFailure(String step, GradeReport.Test test) {
         // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
         if (test.status() == GradeReport.Status.NOT_STARTED) {
-            return "is not finished";
+            return Text.of("run.step-not-finished", step);
         }
         return test.failure().property() == null
-                ? "is inconclusive (" + test.name() + ")"
-                : "fails (" + test.name() + ": " + test.failure().property() + ")";
+                ? Text.of("run.step-inconclusive", step, test.name())
+                : Text.of("run.step-fails", step, test.name(), test.failure().property());
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,10 +14,10 @@ import java.util.function.BiConsumer;
  */
 final class ExitReporter {
     private final Map<Thread, Worker.NumberedRequest> runningRequests = new ConcurrentHashMap<>();
-    private final BiConsumer<Worker.NumberedRequest, String> onExit;
+    private final BiConsumer<Worker.NumberedRequest, Text> onExit;
 
     /** Registers a shutdown hook that calls {@code onExit} with the request and a description of the call. */
-    ExitReporter(BiConsumer<Worker.NumberedRequest, String> onExit) {
+    ExitReporter(BiConsumer<Worker.NumberedRequest, Text> onExit) {
         this.onExit = onExit;
         Runtime.getRuntime().addShutdownHook(new Thread(this::report, "exit"));
     }
@@ -35,7 +36,7 @@ final class ExitReporter {
         runningRequests.forEach((thread, request) -> {
             List<StackTraceElement> frames = List.of(thread.getStackTrace());
             if (frames.stream().anyMatch(ExitReporter::isExitCall)) {
-                onExit.accept(request, "the node's code called System.exit" + CodeUnderTest.location(frames));
+                onExit.accept(request, Text.of("run.system-exit", CodeUnderTest.place(frames)));
             }
         });
     }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class FailureReporter {
     }
 
     /** Describes the failure as it occurred, without running anything again. */
-    GradeReport.Failure describeBriefly(PlannedTest planned, RunOutcome failed) {
+    Failure describeBriefly(PlannedTest planned, RunOutcome failed) {
         return describeWithoutFiles(
                 planned,
                 failed,
@@ -67,7 +68,7 @@ final class FailureReporter {
      * Describes the failure after finding the faulty layer. If a single run shows the failure, also shrinks its
      * schedule and writes its trace and page. This takes up to a few seconds.
      */
-    GradeReport.Failure analyse(PlannedTest planned, RunOutcome failed) {
+    Failure analyse(PlannedTest planned, RunOutcome failed) {
         if (!(failed instanceof RunOutcome.FailedInRun failure)) {
             // no single run shows the failure: the process ended, for example, or two equal runs differed
             return describeWithoutFiles(
@@ -79,7 +80,7 @@ final class FailureReporter {
         return analyse(planned, failure);
     }
 
-    private GradeReport.Failure analyse(PlannedTest planned, RunOutcome.FailedInRun failed) {
+    private Failure analyse(PlannedTest planned, RunOutcome.FailedInRun failed) {
         TestCase test = planned.test();
         long seed = failed.run().input().seed();
         String name = test.name() + "-" + seed;
@@ -97,101 +98,96 @@ final class FailureReporter {
         boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, input, trace);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
-        Property property = shrunk.property();
-        GradeReport.Failure failure = new GradeReport.Failure(
-                property,
-                faultyLayerFinder.find(planned, Optional.of(input)),
-                shrunk.message(),
+        Text original = Text.of("run.original-schedule", relativePath(originalFile));
+        List<Text> story = new ArrayList<>(storyOf(shrunk.run()));
+        shrunk.run()
+                .schedule()
+                .flatMap(smallest -> describeShrinking(failed.run().schedule().orElseThrow(), smallest, original))
+                .ifPresent(story::add);
+        String replay = replayCommand(test, seed, scheduleFile);
+        if (hasPage) {
+            // a page is passed on without the other files
+            List<Text> storyOfPage = story.stream()
+                    .map(line -> line.replace(original, Text.EMPTY))
+                    .toList();
+            TimelinePage.writeFromData(
+                    pageFileFor(trace), heading(test, shrunk, storyOfPage, replay), timelineFileFor(trace));
+        }
+        Failure.Run run = new Failure.Run(
+                shrunk.run().micros(),
+                shrunk.run().events(),
+                shrunk.run().endedByEvent(),
+                story,
                 scheduleFile == null ? null : relativePath(scheduleFile),
                 traced && trace.toFile().length() > 0 ? relativePath(trace) : null, // empty without a simulation
                 hasPage ? relativePath(pageFileFor(trace)) : null,
-                replayCommand(test, seed, scheduleFile),
-                shrunk.run().micros() / 1e6,
-                shrunk.run().events(),
-                shrunk.run()
-                        .schedule()
-                        .map(smallest ->
-                                describeSchedule(failed.run().schedule().orElseThrow(), smallest, originalFile))
-                        .orElseGet(() -> numbered(shrunk.run().transcript())),
-                hint(property, test, shrunk.message()),
-                test.handoutSection());
-        if (hasPage) {
-            writePage(trace, test, failure);
-        }
-        return failure;
+                replay);
+        return describe(test, shrunk, faultyLayerFinder.find(planned, Optional.of(input)), run);
     }
 
-    private static void writePage(Path trace, TestCase test, GradeReport.Failure failure) {
-        TimelinePage.writeFromData(
-                pageFileFor(trace),
-                heading(test, failure.property(), failure.message(), failure.story(), failure.replay()),
-                timelineFileFor(trace));
-    }
-
-    /**
-     * The heading of the page that shows a run; {@code facts} is the failure message, or null if the run has passed.
-     */
-    static TimelinePage.Heading heading(
-            TestCase test, Property property, String facts, List<String> story, String replay) {
+    /** The heading of the page that shows a run. */
+    static TimelinePage.Heading heading(TestCase test, RunOutcome outcome, List<Text> story, String replay) {
+        Property property = outcome.property();
         return new TimelinePage.Heading(
-                facts != null,
+                !outcome.hasPassed(),
                 property == null ? null : property.name(),
                 property == null ? null : property.meaning(),
-                facts,
-                hint(property, test, facts),
+                outcome.hasPassed() ? null : outcome.message(),
+                TimelinePage.Evidence.of(new Finding(property, outcome.facts())),
+                property == null ? null : hint(test, outcome).toString(),
                 test.step(),
                 test.title(),
-                story,
+                story.stream().map(Text::toString).toList(),
+                outcome.lastRun().flatMap(RunOutcome.LastRun::schedule).isPresent(),
                 replay);
     }
 
-    /** Describes the smallest schedule, and how large the original one was. */
-    private List<String> describeSchedule(Schedule original, Schedule smallest, Path originalFile) {
-        List<String> lines = new ArrayList<>(ScheduleText.of(smallest));
-        if (!original.equals(smallest)) {
-            lines.add("(shrunk from " + Quantity.of(original.nodes(), "server") + " and "
-                    + Quantity.of(original.faults().size(), "fault")
-                    + (smallest.nodes() < original.nodes() ? ", so a fault may name a server that was removed" : "")
-                    + "; the original schedule is in "
-                    + relativePath(originalFile)
-                    + ")");
-        }
-        return lines;
+    /** Says how large the original schedule was; empty if it is the smallest one. */
+    private static Optional<Text> describeShrinking(Schedule original, Schedule smallest, Text place) {
+        Text remark = smallest.nodes() < original.nodes() ? Text.of("run.servers-removed") : Text.EMPTY;
+        return original.equals(smallest)
+                ? Optional.empty()
+                : Optional.of(Text.of(
+                        "run.shrunk", original.nodes(), original.faults().size(), remark, place));
     }
 
-    /** The events of a run, with their numbers. */
-    static List<String> numbered(List<String> transcript) {
+    /** The faults of a run; its events if it has no schedule. */
+    static List<Text> storyOf(RunOutcome.LastRun run) {
+        return run.schedule().map(ScheduleText::lines).orElseGet(() -> numbered(run.transcript()));
+    }
+
+    private static List<Text> numbered(List<Text> transcript) {
         return IntStream.range(0, transcript.size())
-                .mapToObj(i -> (i + 1) + ". " + transcript.get(i))
+                .mapToObj(i -> Text.of("run.numbered", i + 1, transcript.get(i)))
                 .toList();
     }
 
     /** Describes a failure for which there is no schedule file, trace or page. */
-    private static GradeReport.Failure describeWithoutFiles(
-            PlannedTest planned, RunOutcome failed, String layer, String replay) {
-        TestCase test = planned.test();
-        return new GradeReport.Failure(
-                failed.property(),
-                layer,
-                failed.message(),
-                null,
-                null,
-                null,
-                replay,
-                failed.lastRun().map(run -> run.micros() / 1e6).orElse(0.0),
-                failed.lastRun().map(RunOutcome.LastRun::events).orElse(0L),
-                failed.lastRun().map(run -> numbered(run.transcript())).orElse(List.of()),
-                hint(failed.property(), test, failed.message()),
-                test.handoutSection());
+    private static Failure describeWithoutFiles(PlannedTest planned, RunOutcome failed, String layer, String replay) {
+        Failure.Run run = failed.lastRun()
+                .map(last -> new Failure.Run(
+                        last.micros(),
+                        last.events(),
+                        last.endedByEvent(),
+                        numbered(last.transcript()),
+                        null,
+                        null,
+                        null,
+                        replay))
+                .orElse(Failure.Run.NONE);
+        return describe(planned.test(), failed, layer, run);
+    }
+
+    private static Failure describe(TestCase test, RunOutcome failed, String layer, Failure.Run run) {
+        return Failure.of(
+                new Finding(failed.property(), failed.facts()), layer, run, hint(test, failed), test.handoutSection());
     }
 
     /** The first level of the hint for a failure of {@code test}; null if no property was violated. */
-    private static String hint(Property property, TestCase test, String facts) {
-        return property == null
-                ? null
-                : Hints.forFailure(property, test.step(), test.name(), facts)
-                        .question()
-                        .toString();
+    private static Text hint(TestCase test, RunOutcome outcome) {
+        return outcome instanceof RunOutcome.Failure failure
+                ? Hints.forFinding(failure.finding(), test.step(), test.name()).question()
+                : null;
     }
 
     private Path folder() {
@@ -258,7 +254,8 @@ final class FailureReporter {
     }
 
     private String replayCommand(TestCase test, long seed, Path schedule) {
-        StringBuilder command = new StringBuilder("./lab replay ")
+        StringBuilder command = new StringBuilder("./lab")
+                .append(" replay ")
                 .append(schedule == null ? "--test " + test.name() + " --seed " + seed : relativePath(schedule));
         if (!requested.defaultImplementation().equals("mine")) {
             command.append(" --impl ").append(quoted(requested.defaultImplementation()));

@@ -6,12 +6,14 @@ import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -19,7 +21,7 @@ import java.util.function.Function;
 /** Builds the {@link GradeReport} from the outcomes of all tests. */
 final class GradeReportBuilder {
     private final long seed;
-    private final List<String> notes;
+    private final List<Text> notes;
     private final BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain;
     private final Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods;
 
@@ -32,7 +34,7 @@ final class GradeReportBuilder {
      */
     GradeReportBuilder(
             long seed,
-            List<String> notes,
+            List<Text> notes,
             BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain,
             Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods) {
         this.seed = seed;
@@ -67,7 +69,7 @@ final class GradeReportBuilder {
                 labs.stream().mapToLong(GradeReport.Lab::max).sum(),
                 seed,
                 layers,
-                notes,
+                notes.stream().map(Text::toString).toList(),
                 labs);
     }
 
@@ -128,12 +130,12 @@ final class GradeReportBuilder {
         RunOutcome last = outcomes.get(outcomes.size() - 1);
         Status status = last.status();
         GradeReport.Failure failure = null;
-        String shortfall = tally.coverageShortfall(coverage, runs);
-        if (status == Status.PASSED && shortfall != null) {
+        Optional<Text> shortfall = test.missingCoverage(coverage, runs);
+        if (status == Status.PASSED && shortfall.isPresent()) {
             status = Status.INCONCLUSIVE;
-            failure = GradeReport.Failure.ofMessage(shortfall);
+            failure = GradeReport.Failure.of(shortfall.get());
         } else if (status == Status.NOT_STARTED || last instanceof RunOutcome.NotRun) {
-            failure = GradeReport.Failure.ofMessage(last.message());
+            failure = GradeReport.Failure.of(last.facts());
         } else if (status != Status.PASSED) {
             failure = explain.apply(tally.planned(), last);
         }

@@ -2,13 +2,13 @@
 package io.multiraft.grader.run;
 
 import com.google.common.primitives.Longs;
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.sim.ScheduleText;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,10 +56,10 @@ public final class Grading {
         void advanced(long completed, long total, long events);
 
         /**
-         * {@code test} has failed; {@code message} contains the facts. The final report may describe a different
+         * {@code test} has failed. The final report may describe a different
          * failure of this test, if a run with a lower number also fails.
          */
-        default void failed(TestCase test, Property property, String message) {}
+        default void failed(TestCase test, Finding finding) {}
     }
 
     private record Slice(Tally tally, long firstRun, long endRunExclusive) {}
@@ -170,12 +170,12 @@ public final class Grading {
         try (CrossProcessCheck crossCheck = new CrossProcessCheck()) {
             runAll(slices, workers, crossCheck);
             if (cancelled) {
-                throw new CancellationException("the grading was cancelled");
+                throw new CancellationException();
             }
             applyCrossCheck(crossCheck, tallies.values());
             confirm(tallies.values(), workers);
             if (isolation.filter(Sandbox::isStopped).isPresent()) {
-                throw new CancellationException("the grading has reached its time limit");
+                throw new CancellationException();
             }
         }
         FailureReporter reporter =
@@ -302,8 +302,8 @@ public final class Grading {
         repeatedCrashes.add(slice.tally().test(), outcome);
         runsDone += slice.endRunExclusive() - slice.firstRun();
         events += outcome.totals().events();
-        if (outcome instanceof RunOutcome.Failure) {
-            progress.failed(slice.tally().test(), outcome.property(), outcome.message());
+        if (outcome instanceof RunOutcome.Failure failure) {
+            progress.failed(slice.tally().test(), failure.finding());
         }
         progress.advanced(runsDone, runsPlanned, events);
     }
@@ -346,14 +346,8 @@ public final class Grading {
         if (!timeline.toFile().isFile()) {
             return false;
         }
-        String facts = outcome.hasPassed() ? null : outcome.message();
-        List<String> story = outcome.lastRun()
-                .map(run -> run.schedule()
-                        .map(ScheduleText::of)
-                        .orElseGet(() -> FailureReporter.numbered(run.transcript())))
-                .orElse(List.of());
-        TimelinePage.writeFromData(
-                page, FailureReporter.heading(test, outcome.property(), facts, story, replayCommand), timeline);
+        List<Text> story = outcome.lastRun().map(FailureReporter::storyOf).orElse(List.of());
+        TimelinePage.writeFromData(page, FailureReporter.heading(test, outcome, story, replayCommand), timeline);
         return true;
     }
 
@@ -399,11 +393,6 @@ public final class Grading {
                 }
             });
             return inOrder;
-        }
-
-        /** Says which situation the runs reached too rarely; null if coverage is sufficient. */
-        String coverageShortfall(Map<String, Long> coverage, long runs) {
-            return test().coverageShortfall(coverage, runs).orElse(null);
         }
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -41,11 +42,6 @@ final class IncarnationVerifier implements AutoCloseable {
     private static final int MAX_REVERSED_INCARNATIONS = 100;
 
     private static final int DIGEST_BYTES = 32;
-
-    private static final String NOT_REPEATABLE =
-            "a server behaved differently when it was repeated alone, with the same messages, storage and random"
-                    + " numbers: look for state outside of the node, such as a static field, and for decisions that"
-                    + " depend on the iteration order of a hash set or map";
 
     private record Task(TestMethod test, IncarnationRecord incarnation) {}
 
@@ -98,7 +94,7 @@ final class IncarnationVerifier implements AutoCloseable {
         startBatches();
         awaitBatches();
         return failed.contains(test)
-                ? new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, NOT_REPEATABLE)
+                ? new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, Text.of("run.not-repeatable"))
                 : outcome;
     }
 
@@ -161,7 +157,7 @@ final class IncarnationVerifier implements AutoCloseable {
 
         private synchronized SubmissionProcess processFor(ProcessKind kind) {
             if (thread.isShutdown()) {
-                throw new CancellationException("the grading has ended");
+                throw new CancellationException();
             } else if (process == null || !process.isAlive() || !kind.equals(processKind)) {
                 endProcess();
                 process = new SubmissionProcess(sandbox, SubmissionWorker.REPEAT, kind.classes(), List.of());

@@ -6,6 +6,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.isolation.ReplayedSubmission;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.text.Text;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,12 +60,12 @@ final class IsolatedWorkers implements Workers {
 
     @Override
     public RunOutcome execute(RunRequest request) {
-        Optional<String> reasonNotRun = scanResults.reasonNotRun(request.classes());
+        Optional<Text> reasonNotRun = scanResults.reasonNotRun(request.classes());
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
         }
         // such code could carry what it learns in a hidden test into a public one, for example by waiting for the clock
-        Optional<String> nondeterminism = scanResults.nondeterminism(request.classes());
+        Optional<Text> nondeterminism = scanResults.nondeterminism(request.classes());
         if (request.test().hidden() && nondeterminism.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.DETERMINISM, nondeterminism.get());
         }
@@ -98,7 +99,7 @@ final class IsolatedWorkers implements Workers {
         try {
             return new TestRunner(submission.implementations()).execute(request);
         } catch (OutOfMemoryError e) { // JUnit rethrows this error, even if it is only replayed from the record
-            return new RunOutcome.FailedOutsideRun(Property.CRASH, "the node's code used up all memory");
+            return new RunOutcome.FailedOutsideRun(Property.CRASH, Text.of("run.out-of-memory"));
         }
     }
 
@@ -146,7 +147,7 @@ final class IsolatedWorkers implements Workers {
         private RunOutcome claimed;
 
         /** Why the record ends before the outcome; null if it does not. */
-        private String failure;
+        private Text failure;
 
         SubmissionRecord(SubmissionProcess process) {
             this.replies = process.replies();
@@ -162,17 +163,16 @@ final class IsolatedWorkers implements Workers {
                 if (length == SubmissionWorker.END) {
                     claimed = Objects.requireNonNull(Json.parse(readText(), RunOutcome.class));
                 } else if (length == SubmissionWorker.FAILURE) {
-                    failure = readText();
+                    failure = Objects.requireNonNull(Json.parse(readText(), Text.class));
                 } else if (isMemoryAlmostFull()) {
-                    failure = "the node's code used up all memory";
+                    failure = Text.of("run.out-of-memory");
                 } else {
                     return readBytes(length, MAX_BLOCK_BYTES);
                 }
             } catch (IOException e) {
-                failure = "the node's code ended its process before the test was over, or exceeded a limit on memory,"
-                        + " time or processes";
+                failure = Text.of("run.process-ended-or-limit");
             } catch (RuntimeException e) {
-                failure = "the process with the node's code has sent invalid data";
+                failure = Text.of("run.invalid-data");
             }
             return NOTHING;
         }
@@ -229,19 +229,17 @@ final class IsolatedWorkers implements Workers {
                     && (judged.hasPassed() || submission.problem().isPresent())) {
                 return new RunOutcome.FailedOutsideRun(
                         Property.SIZE_BUDGET,
-                        "the servers read more than " + ReplayedSubmission.MAX_INPUT_BYTES / 1_000_000
-                                + " MB of stored data and messages in this test, which is the limit of isolated grading");
+                        Text.of("run.reads-too-much", ReplayedSubmission.MAX_INPUT_BYTES / 1_000_000));
             } else if (submission.problem().isPresent()) {
                 return new RunOutcome.FailedOutsideRun(
                         Property.DETERMINISM,
-                        "the record of the test does not fit the test: "
-                                + submission.problem().get());
+                        Text.of("run.record-does-not-fit", submission.problem().get()));
             }
             return judged.hasPassed() && !claimed.hasPassed()
                     ? new RunOutcome.FailedOutsideRun(
                             judged.totals(),
                             claimed.property() == null ? Property.CRASH : claimed.property(),
-                            String.valueOf(claimed.message()))
+                            Objects.requireNonNullElse(claimed.facts(), Text.EMPTY))
                     : judged;
         }
     }

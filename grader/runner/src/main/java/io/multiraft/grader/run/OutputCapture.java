@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.text.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -44,7 +45,7 @@ final class OutputCapture extends OutputStream {
             lines++;
             sink.accept(
                     lines > MAX_LINES
-                            ? "(output after the first " + MAX_LINES + " lines is not shown)"
+                            ? Text.format("run.output-omitted", MAX_LINES)
                             : line.toString(StandardCharsets.UTF_8));
             line.reset();
         }

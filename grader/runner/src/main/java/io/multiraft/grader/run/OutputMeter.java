@@ -3,9 +3,9 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Optional;
 
 /** Discards the output of code under test, but counts its bytes for each thread. */
 final class OutputMeter extends OutputStream {
@@ -15,8 +15,8 @@ final class OutputMeter extends OutputStream {
     private static final class Count {
         long bytes;
 
-        /** The location in the code at which the output first exceeded the limit for one run; null until then. */
-        String location;
+        /** The stack at which the output first exceeded the limit for one run; null until then. */
+        List<StackTraceElement> frames;
     }
 
     private final ThreadLocal<Count> counts = ThreadLocal.withInitial(Count::new);
@@ -26,21 +26,15 @@ final class OutputMeter extends OutputStream {
         counts.remove();
     }
 
-    private Optional<String> excessiveOutput(long runs) {
-        Count count = counts.get();
-        return count.bytes <= MAX_BYTES_PER_RUN * Math.max(1, runs)
-                ? Optional.empty()
-                : Optional.of("the node's code prints too much: " + (count.bytes >> 20) + " MB in " + runs
-                        + (runs == 1 ? " run" : " runs") + count.location + "; use context.trace instead");
-    }
-
     /** Returns {@code outcome}, or a failure if all runs have passed but the calling thread has printed too much. */
     RunOutcome check(RunOutcome outcome) {
-        return excessiveOutput(outcome.totals().runs())
-                .filter(message -> outcome.hasPassed())
-                .<RunOutcome>map(
-                        message -> new RunOutcome.FailedOutsideRun(outcome.totals(), Property.SIZE_BUDGET, message))
-                .orElse(outcome);
+        Count count = counts.get();
+        long runs = outcome.totals().runs();
+        if (!outcome.hasPassed() || count.bytes <= MAX_BYTES_PER_RUN * Math.max(1, runs)) {
+            return outcome;
+        }
+        Text facts = Text.of("run.prints-too-much", count.bytes >> 20, runs, CodeUnderTest.place(count.frames));
+        return new RunOutcome.FailedOutsideRun(outcome.totals(), Property.SIZE_BUDGET, facts);
     }
 
     @Override
@@ -56,9 +50,8 @@ final class OutputMeter extends OutputStream {
     private void add(int length) {
         Count count = counts.get();
         count.bytes += length;
-        if (count.location == null && count.bytes > MAX_BYTES_PER_RUN) {
-            count.location =
-                    CodeUnderTest.location(List.of(Thread.currentThread().getStackTrace()));
+        if (count.frames == null && count.bytes > MAX_BYTES_PER_RUN) {
+            count.frames = List.of(Thread.currentThread().getStackTrace());
         }
     }
 }

@@ -2,12 +2,13 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Collects tests that crashed or blocked their process. If this happens repeatedly in a step for the same reason, the
@@ -23,7 +24,7 @@ final class RepeatedCrashes {
         }
     }
 
-    private final Map<Scope, Map<String, List<RunOutcome.FailedOutsideRun>>> crashesByScope = new HashMap<>();
+    private final Map<Scope, Map<Text, List<RunOutcome.FailedOutsideRun>>> crashesByScope = new HashMap<>();
 
     /** Adds {@code outcome}, the outcome of {@code test}, if the test crashed or blocked its process. */
     synchronized void add(TestCase test, RunOutcome outcome) {
@@ -31,8 +32,8 @@ final class RepeatedCrashes {
                 && crash.totals().runs() == 0
                 && outcomeIfSkipped(test).isEmpty()) {
             crashesByScope
-                    .computeIfAbsent(Scope.of(test), key -> new TreeMap<>())
-                    .computeIfAbsent(crash.message(), key -> new ArrayList<>())
+                    .computeIfAbsent(Scope.of(test), key -> new LinkedHashMap<>())
+                    .computeIfAbsent(crash.facts(), key -> new ArrayList<>())
                     .add(crash);
         }
     }
@@ -42,8 +43,8 @@ final class RepeatedCrashes {
         return crashesByScope.getOrDefault(Scope.of(test), Map.of()).values().stream()
                 .filter(crashes -> crashes.size() >= MAX_CRASHES)
                 .map(crashes -> crashes.get(0))
-                .<RunOutcome>map(crash -> new RunOutcome.FailedOutsideRun(
-                        crash.property(), GradeReport.Failure.SKIPPED + crash.message()))
+                .<RunOutcome>map(crash ->
+                        new RunOutcome.FailedOutsideRun(crash.property(), GradeReport.Failure.skipped(crash.facts())))
                 .findFirst();
     }
 }

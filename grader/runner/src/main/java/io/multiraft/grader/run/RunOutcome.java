@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.report.GradeReport.Failure.MAX_MESSAGE_LENGTH;
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.multiraft.grader.check.Finding;
@@ -22,8 +24,6 @@ import java.util.Optional;
     @JsonSubTypes.Type(RunOutcome.GraderError.class)
 })
 public sealed interface RunOutcome {
-    /** A longer message is cut off. */
-    int MAX_MESSAGE_LENGTH = 1_000;
 
     /** Totals over all runs, including the one that did not pass. */
     RunTotals totals();
@@ -31,8 +31,13 @@ public sealed interface RunOutcome {
     /** What the report says about the test. */
     GradeReport.Status status();
 
-    /** Why the runs did not pass, in one line; an empty text if they did. */
-    String message();
+    /** Why the runs did not pass; empty if they did. */
+    Text facts();
+
+    /** The words of the {@link #facts}, in one line. */
+    default String message() {
+        return GradeReport.Failure.singleLine(facts());
+    }
 
     /** The last run, which did not pass; empty if all runs passed or no single run shows the problem. */
     default Optional<LastRun> lastRun() {
@@ -54,10 +59,11 @@ public sealed interface RunOutcome {
      *
      * @param micros virtual time at its end
      * @param events number of events until its end
+     * @param endedByEvent whether the last event caused the failure; otherwise the test has noticed it afterwards
      * @param transcript what happened in the run, a sentence for each event; empty if the test does not describe its
      *     runs. The middle of a long transcript is omitted
      */
-    record LastRun(RunInput input, long micros, long events, List<String> transcript) {
+    record LastRun(RunInput input, long micros, long events, boolean endedByEvent, List<Text> transcript) {
 
         /** The fault schedule of the run; empty if it had none. */
         Optional<Schedule> schedule() {
@@ -75,24 +81,17 @@ public sealed interface RunOutcome {
         }
 
         @Override
-        public String message() {
-            return "";
+        public Text facts() {
+            return Text.EMPTY;
         }
     }
 
     /** A property was violated. */
     sealed interface Failure extends RunOutcome {
-        /** What has happened. */
-        Text facts();
 
         /** The violation as data. */
         default Finding finding() {
             return new Finding(property(), facts());
-        }
-
-        @Override
-        default String message() {
-            return singleLine(facts().toString());
         }
 
         @Override
@@ -113,10 +112,6 @@ public sealed interface RunOutcome {
             facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
         }
 
-        FailedInRun(RunTotals totals, Property property, List<Property> consequences, String message, LastRun run) {
-            this(totals, property, consequences, Text.verbatim(message), run);
-        }
-
         @Override
         public Optional<LastRun> lastRun() {
             return Optional.of(run);
@@ -130,28 +125,24 @@ public sealed interface RunOutcome {
             facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
         }
 
-        FailedOutsideRun(RunTotals totals, Property property, String message) {
-            this(totals, property, Text.verbatim(message));
-        }
-
-        FailedOutsideRun(Property property, String message) {
-            this(RunTotals.NONE, property, message);
+        FailedOutsideRun(Property property, Text facts) {
+            this(RunTotals.NONE, property, facts);
         }
     }
 
     /**
-     * A run reached code that is still to be written; {@code message} says what this code must do. {@code run} is null
+     * A run reached code that is still to be written; {@code facts} say what this code must do. {@code run} is null
      * if the test was not run, because the tests of an earlier lab have reached such code.
      */
-    record NotStarted(RunTotals totals, String message, LastRun run) implements RunOutcome {
+    record NotStarted(RunTotals totals, Text facts, LastRun run) implements RunOutcome {
         @Override
         public GradeReport.Status status() {
             return GradeReport.Status.NOT_STARTED;
         }
 
-        /** Turns {@code message}, which may come from code under test, into a single line. */
+        /** Limits {@code facts}, parts of which may come from code under test. */
         public NotStarted {
-            message = singleLine(message);
+            facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
         }
 
         @Override
@@ -161,7 +152,7 @@ public sealed interface RunOutcome {
     }
 
     /** The test was not run, for example because an earlier lab does not work yet. */
-    record NotRun(String message) implements RunOutcome {
+    record NotRun(Text facts) implements RunOutcome {
         @Override
         public GradeReport.Status status() {
             return GradeReport.Status.INCONCLUSIVE;
@@ -174,20 +165,15 @@ public sealed interface RunOutcome {
     }
 
     /** The grader itself failed. */
-    record GraderError(RunTotals totals, String message) implements RunOutcome {
+    record GraderError(RunTotals totals, Text facts) implements RunOutcome {
         @Override
         public GradeReport.Status status() {
             return GradeReport.Status.ERROR;
         }
 
-        /** Turns {@code message}, which may come from code under test, into a single line. */
+        /** Limits {@code facts}, parts of which may come from code under test. */
         public GraderError {
-            message = singleLine(message);
+            facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
         }
-    }
-
-    private static String singleLine(String text) {
-        String start = text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH) + " …";
-        return start.replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +61,7 @@ public final class Sandbox {
      * as long as the grader.
      */
     private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "starter of processes");
+        Thread thread = new Thread(work, "starter-of-processes");
         thread.setDaemon(true);
         return thread;
     });
@@ -93,13 +94,12 @@ public final class Sandbox {
 
     /** Why bubblewrap is not used although it was wanted, and what to do; empty if all is well. */
     public Optional<String> warning() {
-        return Optional.ofNullable(problem)
-                .map(reason -> reason + ". The code runs without a sandbox, and can read and write your files.");
+        return Optional.ofNullable(problem).map(reason -> Text.format("run.no-sandbox", reason));
     }
 
     private static Optional<String> reasonNotWorking() {
         if (!System.getProperty("os.name").equals("Linux")) {
-            return Optional.of("the sandbox needs Linux, and does not work on " + System.getProperty("os.name"));
+            return Optional.of(Text.format("run.sandbox-needs-linux", System.getProperty("os.name")));
         }
         List<String> command = new ArrayList<>(bubblewrapCommand(List.of(), List.of()));
         command.add("true");
@@ -113,14 +113,13 @@ public final class Sandbox {
                 return Optional.empty();
             }
             process.destroyForcibly();
-            return Optional.of("bubblewrap does not work here ("
-                    + output.lines().findFirst().orElse("no message")
-                    + "). On Ubuntu 23.10 or newer, it needs an AppArmor profile; see docs/grader.md");
+            return Optional.of(Text.format(
+                    "run.bubblewrap-fails", output.lines().findFirst().orElse(Text.format("run.no-message"))));
         } catch (IOException e) {
-            return Optional.of("bubblewrap is not installed: install the package bubblewrap");
+            return Optional.of(Text.format("run.no-bubblewrap"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of("the test of bubblewrap was interrupted");
+            return Optional.of(Text.format("run.bubblewrap-interrupted"));
         }
     }
 
@@ -218,7 +217,7 @@ public final class Sandbox {
 
     private synchronized Process start(ProcessBuilder builder) throws IOException {
         if (isStopped) {
-            throw new IOException("the sandbox has been stopped");
+            throw new IOException(Text.format("run.sandbox-stopped"));
         }
         started.removeIf(process -> !process.isAlive());
         try {
@@ -226,7 +225,8 @@ public final class Sandbox {
             started.add(process);
             return process;
         } catch (ExecutionException e) {
-            throw new IOException("a process cannot be started: " + e.getCause().getMessage(), e.getCause());
+            throw new IOException(
+                    Text.format("run.process-not-started", e.getCause().getMessage()), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -241,7 +241,7 @@ public final class Sandbox {
      */
     public <T> Optional<T> callWithin(Duration limit, Supplier<T> grading) {
         FutureTask<T> result = new FutureTask<>(grading::get);
-        Thread thread = new Thread(result, "isolated grading");
+        Thread thread = new Thread(result, "isolated-grading");
         thread.setDaemon(true);
         thread.start();
         try {

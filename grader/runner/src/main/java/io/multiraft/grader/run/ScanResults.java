@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.BytecodeScanner;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +26,8 @@ final class ScanResults {
     }
 
     /** Why {@code classes} must not be run; empty if they may be run. */
-    Optional<String> reasonNotRun(CompiledLayers classes) {
-        return findings(classes).flatMap(each -> each.reasonNotRun().stream()).findFirst();
+    Optional<Text> reasonNotRun(CompiledLayers classes) {
+        return findings(classes).flatMap(each -> each.refusal().stream()).findFirst();
     }
 
     /**
@@ -35,7 +36,7 @@ final class ScanResults {
      * returned unchanged.
      */
     RunOutcome checkDeterminism(CompiledLayers classes, RunOutcome outcome) {
-        Optional<String> nondeterminism = nondeterminism(classes);
+        Optional<Text> nondeterminism = nondeterminism(classes);
         boolean runsDiffer =
                 outcome instanceof RunOutcome.FailedOutsideRun && outcome.property() == Property.DETERMINISM;
         if (nondeterminism.isEmpty() || !(outcome.hasPassed() || runsDiffer)) {
@@ -45,20 +46,19 @@ final class ScanResults {
     }
 
     /** Names a place where {@code classes} are not deterministic; empty if the scan has found none. */
-    Optional<String> nondeterminism(CompiledLayers classes) {
-        List<String> uses = findings(classes)
-                .flatMap(each -> each.nondeterministic().stream())
-                .toList();
-        return uses.stream().findFirst().map(first -> first + BytecodeScanner.Findings.describeOthers(uses));
+    Optional<Text> nondeterminism(CompiledLayers classes) {
+        return BytecodeScanner.Findings.summary(findings(classes)
+                .flatMap(each -> each.nondeterministicUses().stream())
+                .toList());
     }
 
     /**
      * Lists the calls in {@code classes} that may have ended the process, as a suffix {@code ": …"} for a message;
      * empty if there are none.
      */
-    String possibleExits(CompiledLayers classes) {
-        List<String> exits =
-                findings(classes).flatMap(each -> each.exits().stream()).toList();
-        return exits.isEmpty() ? "" : ": " + String.join(", ", exits);
+    Text possibleExits(CompiledLayers classes) {
+        List<Text> exits =
+                findings(classes).flatMap(each -> each.exitCalls().stream()).toList();
+        return exits.isEmpty() ? Text.EMPTY : Text.of("run.possible-exits", Text.list(exits));
     }
 }

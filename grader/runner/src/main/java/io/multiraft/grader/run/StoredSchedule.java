@@ -7,6 +7,7 @@ import io.multiraft.grader.compat.SavedSchedules;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
@@ -30,16 +31,17 @@ public record StoredSchedule(int format, String test, Property property, String 
         try {
             JsonNode json = Json.parse(TextFile.read(file), JsonNode.class);
             if (json.path("format").asInt() > FORMAT) {
-                throw new IllegalArgumentException(
-                        file + " was saved by a newer version of the labs: replay it with that version");
+                throw new IllegalArgumentException(Text.format("run.newer-schedule", file));
             } else if (!json.path("schedule").isObject()) {
-                throw new IllegalArgumentException(file + " is not a stored schedule: it has no \"schedule\"");
+                throw new IllegalArgumentException(Text.format("run.schedule-missing", file));
             }
             SavedSchedules.migrate(json);
             return Json.parse(json.toString(), StoredSchedule.class);
         } catch (UncheckedIOException e) {
-            throw new IllegalArgumentException(file + " is not a stored schedule: "
-                    + e.getCause().getMessage().lines().findFirst().orElse(""));
+            throw new IllegalArgumentException(Text.format(
+                    "run.no-schedule",
+                    file,
+                    e.getCause().getMessage().lines().findFirst().orElse("")));
         }
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,13 +63,14 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
         String errors = new String(process.getInputStream().readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
         process.getInputStream().transferTo(OutputStream.nullOutputStream()); // a full pipe would block the compiler
         if (errors.startsWith("Error occurred during initialization of VM")) {
-            throw new IOException("Java cannot start: "
-                    + String.join(": ", errors.strip().lines().limit(2).toList()));
+            throw new IOException(Text.format(
+                    "run.java-cannot-start",
+                    String.join(": ", errors.strip().lines().limit(2).toList())));
         } else if (exitCode(process) != 0) {
             throw new ImplementationException(
                     ImplementationException.Kind.CODE,
                     errors.isEmpty()
-                            ? "the compiler was stopped, probably because compiling this code takes too much time or memory"
+                            ? Text.format("run.compiler-stopped")
                             : errors.replace(target.toAbsolutePath() + File.separator, ""));
         }
     }

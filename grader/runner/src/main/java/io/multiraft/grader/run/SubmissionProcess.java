@@ -64,7 +64,7 @@ final class SubmissionProcess implements AutoCloseable {
         }
         requests = new DataOutputStream(new BufferedOutputStream(process.getOutputStream(), 1 << 16));
         replies = new DataInputStream(new BufferedInputStream(process.getInputStream(), 1 << 16));
-        Thread guard = new Thread(this::guard, "limits of a submission");
+        Thread guard = new Thread(this::guard, "limits-of-a-submission");
         guard.setDaemon(true);
         guard.start();
         send(ByteString.copyFromUtf8(Json.toSingleLine(classes)));

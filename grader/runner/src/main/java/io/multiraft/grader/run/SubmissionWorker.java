@@ -6,6 +6,7 @@ import io.multiraft.grader.isolation.RecordedSubmission;
 import io.multiraft.grader.isolation.RepeatedIncarnation;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -110,12 +111,12 @@ final class SubmissionWorker {
             recording.flush();
             sendText(END, Json.toSingleLine(outcome));
         } catch (OutOfMemoryError e) {
-            fail("the node's code used up all memory");
+            fail(Text.of("run.out-of-memory"));
         }
     }
 
-    private void fail(String message) {
-        sendText(FAILURE, message);
+    private void fail(Text facts) {
+        sendText(FAILURE, Json.toSingleLine(facts));
         Runtime.getRuntime().halt(1);
     }
 

@@ -54,20 +54,23 @@ public record TestCase(
 
     /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */
     public Optional<String> coverageShortfall(Map<String, Long> coverage, long runs) {
+        return missingCoverage(coverage, runs).map(Text::toString);
+    }
+
+    /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */
+    public Optional<Text> missingCoverage(Map<String, Long> coverage, long runs) {
         if (runs < MIN_RUNS_TO_JUDGE_COVERAGE) {
             return Optional.empty();
         }
         for (CoverageRequirement requirement : requiredCoverage) {
             double average = coverage.getOrDefault(requirement.counter(), 0L) / (double) runs;
             if (average < requirement.minAverage() && runs * requirement.minAverage() >= MIN_OCCURRENCES_TO_JUDGE) {
-                return Optional.of(String.format(
-                        Locale.ROOT,
-                        "coverage is too low for a conclusive result: \"%s\" averaged %.2f per run in %d runs, and at"
-                                + " least %.2f is required; docs/grader.md#coverage explains this counter",
+                return Optional.of(Text.of(
+                        "run.low-coverage",
                         requirement.counter(),
-                        average,
+                        String.format(Locale.ROOT, "%.2f", average),
                         runs,
-                        requirement.minAverage()));
+                        String.format(Locale.ROOT, "%.2f", requirement.minAverage())));
             }
         }
         return Optional.empty();
@@ -124,6 +127,11 @@ public record TestCase(
     /** Whether this test is kept from students. */
     public boolean hidden() {
         return method().hidden();
+    }
+
+    /** Whether the test belongs to an optional step. */
+    public boolean optional() {
+        return LabStep.find(step).filter(LabStep::optional).isPresent();
     }
 
     /** Section of the handout about the test's step. */

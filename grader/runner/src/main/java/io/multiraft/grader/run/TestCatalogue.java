@@ -2,10 +2,13 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.compat.TestNames;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.text.Names;
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +52,9 @@ public final class TestCatalogue {
         tests = all.stream()
                 .filter(test -> !isOmitted(home, test.lab()))
                 .map(test -> test.withPoints(points.pointsOf(test.name(), test.points())))
-                .sorted(Comparator.comparing(TestCase::step)
+                .sorted(Comparator.comparing(TestCase::lab)
+                        .thenComparing(TestCatalogue::positionOfStep)
+                        .thenComparing(TestCase::step)
                         .thenComparing(TestCase::kind)
                         .thenComparing(TestCase::order)
                         .thenComparing(TestCase::className)
@@ -57,9 +62,14 @@ public final class TestCatalogue {
                 .toList();
     }
 
+    private static int positionOfStep(TestCase test) {
+        return LabStep.find(test.step()).map(LabStep.ALL::indexOf).orElse(LabStep.ALL.size());
+    }
+
     /** Whether the repository {@code home} leaves out {@code lab}, because its students do only earlier labs. */
     private static boolean isOmitted(Path home, String lab) {
-        return Files.isDirectory(home.resolve(Layer.RAFT.module()))
+        return Files.isDirectory(home.resolve(
+                        Layer.firstOf(LabDescription.ALL.get(0).name()).module()))
                 && !Files.isDirectory(home.resolve(Layer.firstOf(lab).module()));
     }
 
@@ -67,9 +77,17 @@ public final class TestCatalogue {
         return Arrays.stream(type.getDeclaredMethods()).filter(method -> method.isAnnotationPresent(Graded.class));
     }
 
-    /** All graded tests. */
+    /** All graded tests, including those of optional steps. */
     public List<TestCase> all() {
         return tests;
+    }
+
+    /** The tests that count for {@code lab}, and those of its step {@code step} even if that is optional. */
+    public List<TestCase> ofLab(String lab, String step) {
+        return tests.stream()
+                .filter(test -> test.lab().equals(lab)
+                        && (!test.optional() || test.step().equals(step)))
+                .toList();
     }
 
     /** The names of the hidden tests. */
@@ -79,41 +97,48 @@ public final class TestCatalogue {
 
     /**
      * The tests that {@code targets} select. A target is {@code all}, a lab, a step, or the name or title of a test.
-     * The name may be that of an earlier release.
+     * The name may be that of an earlier release. Neither {@code all} nor a lab selects an optional step.
      * The words of a single title may also be separate targets, so that users need no quotation marks.
      *
      * @throws IllegalArgumentException if a target matches no test
      */
     public List<TestCase> select(List<String> targets) {
-        List<TestCase> matchingAllWords = matching(String.join(" ", targets));
+        return select(targets, false);
+    }
+
+    /** Like {@link #select(List)}, but {@code all} and a lab also select the optional steps. */
+    public List<TestCase> selectWithOptional(List<String> targets) {
+        return select(targets, true);
+    }
+
+    private List<TestCase> select(List<String> targets, boolean withOptional) {
+        List<TestCase> matchingAllWords = matching(String.join(" ", targets), withOptional);
         if (!matchingAllWords.isEmpty()) {
             return matchingAllWords;
         }
         Set<TestCase> selected = new LinkedHashSet<>();
         for (String target : targets) {
-            List<TestCase> matching = matching(target);
+            List<TestCase> matching = matching(target, withOptional);
             if (matching.isEmpty()) {
-                throw new IllegalArgumentException("there is no lab, step or test named " + target + suggestion(target)
-                        + "; ./lab tests lists all names");
+                throw new IllegalArgumentException(Text.format(
+                        "run.no-such-target",
+                        target,
+                        Names.didYouMean(target, tests.stream().flatMap(test -> namesOf(test, true)))));
             }
             selected.addAll(matching);
         }
         return tests.stream().filter(selected::contains).toList();
     }
 
-    private List<TestCase> matching(String name) {
+    private List<TestCase> matching(String name, boolean withOptional) {
         String target = tests.stream().anyMatch(test -> test.name().equals(name)) ? name : TestNames.current(name);
         return tests.stream()
-                .filter(test -> target.equalsIgnoreCase("all") || namesOf(test).anyMatch(target::equalsIgnoreCase))
+                .filter(test -> namesOf(test, withOptional).anyMatch(target::equalsIgnoreCase))
                 .toList();
     }
 
-    private static Stream<String> namesOf(TestCase test) {
-        return Stream.of(test.lab(), test.step(), test.name(), test.title());
-    }
-
-    private String suggestion(String target) {
-        return Names.suggestion(
-                target, Stream.concat(Stream.of("all"), tests.stream().flatMap(TestCatalogue::namesOf)));
+    private static Stream<String> namesOf(TestCase test, boolean withOptional) {
+        Stream<String> own = Stream.of(test.step(), test.name(), test.title());
+        return test.optional() && !withOptional ? own : Stream.concat(Stream.of("all", test.lab()), own);
     }
 }

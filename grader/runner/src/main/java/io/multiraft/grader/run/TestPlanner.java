@@ -2,11 +2,13 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,17 +23,10 @@ import java.util.Set;
 final class TestPlanner {
     private static final String REFERENCE = "reference";
 
-    /** In this step students extend their own Raft with ReadIndex, so the reference's Raft cannot replace it. */
-    private static final String READ_INDEX_STEP = "2D";
-
-    /** Steps of earlier labs that a step depends on; steps that are not listed depend on all steps of earlier labs. */
-    private static final Map<String, Set<String>> REQUIRED_EARLIER_STEPS =
-            Map.of("2A", Set.of("1A", "1B"), "2B", Set.of("1A", "1B"));
-
     private final ImplementationChoice requested;
     private final LayerCompiler compiler;
     private final EarlierLabResults earlierLabs;
-    private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<Text> notes = new LinkedHashSet<>();
 
     /**
      * Creates a planner.
@@ -45,7 +40,7 @@ final class TestPlanner {
     }
 
     /** Decisions that users may not expect, one sentence each. */
-    List<String> notes() {
+    List<Text> notes() {
         return List.copyOf(notes);
     }
 
@@ -68,45 +63,42 @@ final class TestPlanner {
     }
 
     private String implementationOfLowerLayer(Layer layer, TestCase test) {
-        if (layer == Layer.RAFT && test.step().equals(READ_INDEX_STEP)) {
-            return studentRaft();
-        }
-        String requestedImplementation = requested.of(layer);
-        if (requested.overrides().containsKey(layer)
-                || requestedImplementation.equals(REFERENCE)
+        String implementation = requested.of(layer);
+        Optional<LabStep> step = LabStep.find(test.step());
+        if (step.flatMap(LabStep::extendsLayer).equals(Optional.of(layer))) {
+            return implementation.equals(REFERENCE) ? requested.defaultImplementation() : implementation;
+        } else if (requested.overrides().containsKey(layer)
+                || implementation.equals(REFERENCE)
                 || !earlierLabs.hasReferenceSolutionsUpTo(layer)) {
-            return requestedImplementation;
+            return implementation;
         }
-        Optional<String> problem = problemWith(layer, requestedImplementation, test);
-        problem.ifPresent(each ->
-                notes.add(test.lab() + " is graded with the reference's " + layer.label() + " layer, because " + each));
-        return problem.isPresent() ? REFERENCE : requestedImplementation;
-    }
-
-    private Optional<String> problemWith(Layer layer, String implementation, TestCase test) {
-        return earlierLabs.resultOf(layer, implementation).firstProblem(REQUIRED_EARLIER_STEPS.get(test.step()));
-    }
-
-    private String studentRaft() {
-        String raft = requested.of(Layer.RAFT);
-        return raft.equals(REFERENCE) ? requested.defaultImplementation() : raft;
+        Optional<Text> problem = earlierLabs
+                .resultOf(layer, implementation)
+                .firstProblem(step.map(LabStep::needs).orElse(List.of()));
+        problem.ifPresent(each -> notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), each)));
+        return problem.isPresent() ? REFERENCE : implementation;
     }
 
     /**
-     * The outcome of a test that cannot be run; empty if it can. Reads are tested only on a Raft that passes all steps
-     * of lab 1. A step that is not started does not pass, because any code can throw a {@code TodoException}.
+     * The outcome of a test that cannot be run; empty if it can. A step that extends a layer is tested only if this
+     * layer passes all steps of its own lab. A step that is not started does not pass, because any code can throw a
+     * {@code TodoException}.
      */
     private Optional<RunOutcome> outcomeWithoutRun(TestCase test, ImplementationChoice choice) {
-        String raft = choice.of(Layer.RAFT);
-        if (!test.step().equals(READ_INDEX_STEP) || raft.equals(REFERENCE)) {
+        Layer layer = LabStep.find(test.step()).flatMap(LabStep::extendsLayer).orElse(null);
+        if (layer == null || choice.of(layer).equals(REFERENCE)) {
             return Optional.empty();
         }
-        EarlierLabResults.LabResult result = earlierLabs.resultOf(Layer.RAFT, raft);
+        EarlierLabResults.LabResult result = earlierLabs.resultOf(layer, choice.of(layer));
         if (!result.nextTask().isEmpty()) {
             return Optional.of(new RunOutcome.NotStarted(RunTotals.NONE, result.nextTask(), /* run= */ null));
         }
-        return result.firstProblem(/* requiredSteps= */ null)
-                .map(problem -> new RunOutcome.NotRun(
-                        READ_INDEX_STEP + " needs your own Raft to pass lab 1 first, but " + problem));
+        return result.firstProblem(List.of())
+                .map(problem -> new RunOutcome.NotRun(Text.of(
+                        "run.needs-earlier-lab",
+                        test.step(),
+                        Text.verbatim(layer.label()).capitalized(),
+                        layer.lab().replaceAll("\\D", ""),
+                        problem)));
     }
 }

@@ -12,9 +12,9 @@ import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ThrowableSummary;
-import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.tests.RunMetrics;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline;
 import io.multiraft.grader.timeline.TimelinePage;
 import io.multiraft.grader.timeline.TimelineRecorder;
@@ -46,6 +46,8 @@ final class TestRunner {
 
     /** The code under test can make a transcript very long, for example by sending thousands of requests. */
     private static final int MAX_TRANSCRIPT_EVENTS = 200;
+
+    private static final int MAX_SENTENCE_LENGTH = 4_000;
 
     /** Graded tests need only the Jupiter engine; searching for other engines and listeners would cost time. */
     private static final LauncherConfig ONLY_JUPITER = LauncherConfig.builder()
@@ -189,7 +191,7 @@ final class TestRunner {
         return result.executed
                 ? new RunOutcome.Passed(totals)
                 : new RunOutcome.GraderError(
-                        totals, "there is no test named " + request.test().name());
+                        totals, Text.of("run.no-such-test", request.test().name()));
     }
 
     private static RunTotals totals(RunMetrics metrics) {
@@ -201,34 +203,45 @@ final class TestRunner {
         Throwable thrown = unwrap(reported);
         Optional<ImplementationException> implementationError = implementationError(thrown);
         if (implementationError.isPresent()) {
-            return crash(session, totals, implementationError.get().getMessage());
-        } else if (thrown instanceof TodoException) {
-            return new RunOutcome.NotStarted(totals, String.valueOf(thrown.getMessage()), lastRun(session));
+            return crash(session, totals, thrown, implementationError.get().text());
+        } else if (thrown instanceof TodoException todo) {
+            Text task = Text.of("run.to-do", todo.step(), todo.getMessage());
+            return new RunOutcome.NotStarted(totals, task, lastRun(session, thrown));
         } else if (thrown instanceof Violation violation) {
             return new RunOutcome.FailedInRun(
                     totals,
                     violation.property(),
                     violation.alsoViolated().stream().toList(),
                     violation.finding().facts(),
-                    lastRun(session));
+                    lastRun(session, thrown));
         } else if (thrown instanceof BudgetExceeded exceeded) {
             return new RunOutcome.FailedInRun(
-                    totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session));
+                    totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session, thrown));
         } else if (thrown instanceof NodeFailure failure) {
             return crash(
                     session,
                     totals,
-                    failure.node() + " threw " + CodeUnderTest.describe(failure.thrown()) + ". This happened while it "
-                            + failure.activity() + ".");
+                    thrown,
+                    Text.of(
+                            "run.node-threw",
+                            failure.node(),
+                            CodeUnderTest.description(failure.thrown()),
+                            failure.activityText()));
         } else if (thrown instanceof VirtualMachineError) {
-            return crash(session, totals, "the node's code threw " + thrown + location(thrown));
+            return crash(
+                    session,
+                    totals,
+                    thrown,
+                    Text.of("run.node-error", thrown, CodeUnderTest.place(List.of(thrown.getStackTrace()))));
         } else if (CodeUnderTest.hasThrown(List.of(thrown.getStackTrace()))) {
             return crash(
                     session,
                     totals,
-                    "the code under test threw " + CodeUnderTest.describe(ThrowableSummary.of(thrown)));
+                    thrown,
+                    Text.of("run.code-threw", CodeUnderTest.description(ThrowableSummary.of(thrown))));
         }
-        return new RunOutcome.GraderError(totals, thrown + location(thrown));
+        return new RunOutcome.GraderError(
+                totals, Text.concat(thrown, CodeUnderTest.place(List.of(thrown.getStackTrace()))));
     }
 
     /** The proxies of an isolated submission wrap the checked exceptions that it throws. */
@@ -239,13 +252,13 @@ final class TestRunner {
         return isWrapper ? reported.getCause() : reported;
     }
 
-    private static RunOutcome crash(GradingSession session, RunTotals totals, String message) {
+    private static RunOutcome crash(GradingSession session, RunTotals totals, Throwable thrown, Text facts) {
         return totals.runs() == 0
-                ? new RunOutcome.FailedOutsideRun(totals, Property.CRASH, message)
-                : new RunOutcome.FailedInRun(totals, Property.CRASH, List.of(), message, lastRun(session));
+                ? new RunOutcome.FailedOutsideRun(totals, Property.CRASH, facts)
+                : new RunOutcome.FailedInRun(totals, Property.CRASH, List.of(), facts, lastRun(session, thrown));
     }
 
-    private static RunOutcome.LastRun lastRun(GradingSession session) {
+    private static RunOutcome.LastRun lastRun(GradingSession session, Throwable thrown) {
         RunMetrics metrics = session.metrics();
         RunInput input = metrics.schedule()
                 .<RunInput>map(RunInput.WithSchedule::new)
@@ -254,26 +267,23 @@ final class TestRunner {
                 input,
                 metrics.lastSimulationMicros(),
                 metrics.lastSimulationEvents(),
-                shortened(metrics.transcript()).stream()
-                        .map(UntrustedText::printable)
+                TimelineRecorder.wasThrownByEvent(thrown),
+                shortened(metrics.sentences()).stream()
+                        .map(sentence -> sentence.limitedTo(MAX_SENTENCE_LENGTH))
                         .toList());
     }
 
     /** Replaces the middle of a transcript that is too long by a sentence that says how many events are omitted. */
-    static List<String> shortened(List<String> transcript) {
+    static List<Text> shortened(List<Text> transcript) {
         int omitted = transcript.size() - MAX_TRANSCRIPT_EVENTS;
         if (omitted <= 1) {
             return transcript;
         }
         int start = MAX_TRANSCRIPT_EVENTS / 2;
-        List<String> lines = new ArrayList<>(transcript.subList(0, start));
-        lines.add("(" + omitted + " events are omitted here.)");
+        List<Text> lines = new ArrayList<>(transcript.subList(0, start));
+        lines.add(Text.of("run.events-omitted", omitted));
         lines.addAll(transcript.subList(start + omitted, transcript.size()));
         return lines;
-    }
-
-    private static String location(Throwable thrown) {
-        return CodeUnderTest.location(List.of(thrown.getStackTrace()));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.text.Text;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ final class TraceWriter implements AutoCloseable {
     @Override
     public void close() {
         if (omittedLines > 0) {
-            out.println("(the trace is too long; lines left out here: " + omittedLines + ")");
+            out.println(Text.format("run.trace-too-long", omittedLines));
         }
         tail.forEach(out::writeBytes);
         out.close();

@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -18,7 +19,7 @@ final class Watchdog implements AutoCloseable {
     private final Thread watched;
     private final LongSupplier progress;
     private final Timeouts timeouts;
-    private final Consumer<String> onHang;
+    private final Consumer<Text> onHang;
     private final Thread thread;
 
     private ThreadCpuTime requestCpuTime;
@@ -32,7 +33,7 @@ final class Watchdog implements AutoCloseable {
      * @param progress returns a value that changes with every event
      * @param onHang called with a description of the problem
      */
-    Watchdog(Thread watched, LongSupplier progress, Timeouts timeouts, Consumer<String> onHang) {
+    Watchdog(Thread watched, LongSupplier progress, Timeouts timeouts, Consumer<Text> onHang) {
         this.watched = watched;
         this.progress = progress;
         this.timeouts = timeouts;
@@ -54,7 +55,7 @@ final class Watchdog implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
         } catch (OutOfMemoryError e) {
-            onHang.accept("the node's code used up all memory");
+            onHang.accept(Text.of("run.out-of-memory"));
         }
     }
 
@@ -79,17 +80,14 @@ final class Watchdog implements AutoCloseable {
     private void checkTimeouts(List<StackTraceElement> frames) {
         if (eventCpuTime.totalNanos() > timeouts.eventMillis() * 1_000_000) {
             boolean isOutOfMemory = eventCpuTime.collectorNanos() > eventCpuTime.threadNanos();
-            onHang.accept("an event handler does not return: the node's code "
-                    + (isOutOfMemory ? "uses up all memory" : "is still running")
-                    + CodeUnderTest.location(frames));
+            onHang.accept(
+                    isOutOfMemory
+                            ? Text.of("run.handler-fills-memory", CodeUnderTest.place(frames))
+                            : Text.of("run.handler-loops", CodeUnderTest.place(frames)));
         } else if (blockedMillis > timeouts.blockedMillis()) {
-            onHang.accept(
-                    "an event handler does not return: the node's code is blocked" + CodeUnderTest.location(frames)
-                            + "; handlers must not block, use context.setTimer or a reply callback instead");
+            onHang.accept(Text.of("run.handler-blocked", CodeUnderTest.place(frames)));
         } else if (requestCpuTime.totalNanos() > timeouts.requestMillis() * 1_000_000) {
-            onHang.accept(
-                    "the node's code is too slow: a few simulated runs have used " + timeouts.requestMillis() / 1_000
-                            + " s of CPU time; it is currently running" + CodeUnderTest.location(frames));
+            onHang.accept(Text.of("run.too-slow", timeouts.requestMillis() / 1_000, CodeUnderTest.place(frames)));
         }
     }
 

@@ -6,6 +6,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -43,10 +44,6 @@ public final class Worker {
 
     /** After a request with at least this many runs, the first run is repeated twice, and both traces are compared. */
     private static final long MIN_RUNS_FOR_REPRODUCIBILITY_CHECK = 25;
-
-    private static final String NOT_REPRODUCIBLE =
-            "two runs of the same schedule gave different results: look for state that survives a restart, such as a static"
-                    + " field, and for decisions that depend on the iteration order of a hash set or map";
 
     private static final OutputMeter OUTPUT = new OutputMeter();
 
@@ -90,7 +87,7 @@ public final class Worker {
         replies.println(nonce); // tells the parent that Java has started
         ExecutorService threads = Executors.newFixedThreadPool(Integer.parseInt(args[0]));
         ExitReporter exitReporter =
-                new ExitReporter((request, message) -> new Worker(replies, nonce).reply(request, crashed(message)));
+                new ExitReporter((request, facts) -> new Worker(replies, nonce).reply(request, crashed(facts)));
         try {
             for (String line = requests.readLine(); line != null; line = requests.readLine()) {
                 NumberedRequest request = NumberedRequest.parse(line);
@@ -105,8 +102,8 @@ public final class Worker {
         }
     }
 
-    private static RunOutcome crashed(String message) {
-        return new RunOutcome.FailedOutsideRun(Property.CRASH, message);
+    private static RunOutcome crashed(Text facts) {
+        return new RunOutcome.FailedOutsideRun(Property.CRASH, facts);
     }
 
     private void reply(NumberedRequest request, RunOutcome outcome) {
@@ -135,8 +132,8 @@ public final class Worker {
     private RunOutcome executeWatched(NumberedRequest numbered) {
         RunRequest request = numbered.request();
         TestRunner runner = new TestRunner(implementationsFor(request));
-        Watchdog watchdog = new Watchdog(Thread.currentThread(), runner::progress, Timeouts.current(), message -> {
-            replyOrHalt(numbered, () -> crashed(message));
+        Watchdog watchdog = new Watchdog(Thread.currentThread(), runner::progress, Timeouts.current(), facts -> {
+            replyOrHalt(numbered, () -> crashed(facts));
             Runtime.getRuntime().halt(1);
         });
         OUTPUT.reset();
@@ -144,12 +141,14 @@ public final class Worker {
             return applyFinalChecks(request, runner.execute(request), runner);
         } catch (VirtualMachineError e) {
             // JUnit rethrows these errors; the memory is free again by now unless a static field holds it
-            String problem = e instanceof OutOfMemoryError
-                    ? "used up all memory (" + (Runtime.getRuntime().maxMemory() >> 20) + " MB)"
-                    : "threw " + e;
-            return crashed("the node's code " + problem + CodeUnderTest.location(List.of(e.getStackTrace())));
+            Text location = CodeUnderTest.place(List.of(e.getStackTrace()));
+            return crashed(
+                    e instanceof OutOfMemoryError
+                            ? Text.of(
+                                    "run.out-of-memory-at", Runtime.getRuntime().maxMemory() >> 20, location)
+                            : Text.of("run.node-error", e, location));
         } catch (RuntimeException | Error e) {
-            return new RunOutcome.GraderError(RunTotals.NONE, e.toString());
+            return new RunOutcome.GraderError(RunTotals.NONE, Text.verbatim(e));
         }
     }
 
@@ -170,7 +169,8 @@ public final class Worker {
                 || givesSameTraceTwice(runner, runs.firstOnly());
         return isReproducible
                 ? outcome
-                : new RunOutcome.FailedOutsideRun(outcome.totals(), Property.DETERMINISM, NOT_REPRODUCIBLE);
+                : new RunOutcome.FailedOutsideRun(
+                        outcome.totals(), Property.DETERMINISM, Text.of("run.not-reproducible"));
     }
 
     private static boolean givesSameTraceTwice(TestRunner runner, RunRequest request) {

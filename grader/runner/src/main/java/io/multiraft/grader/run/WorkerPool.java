@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,22 +70,18 @@ public final class WorkerPool implements Workers {
                 && completed != runs.seeds().size()) {
             return new RunOutcome.GraderError(
                     outcome.totals(),
-                    "the worker process reported " + completed + " runs instead of "
-                            + runs.seeds().size());
+                    Text.of("run.wrong-run-count", completed, runs.seeds().size()));
         }
         return outcome;
     }
 
     private RunOutcome executeInWorker(RunRequest request) {
-        Optional<String> reasonNotRun = scanResults.reasonNotRun(request.classes());
+        Optional<Text> reasonNotRun = scanResults.reasonNotRun(request.classes());
         if (reasonNotRun.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.FORBIDDEN_API, reasonNotRun.get());
         }
         if (crashes.get() >= MAX_CRASHES) {
-            return new RunOutcome.FailedOutsideRun(
-                    Property.CRASH,
-                    "not run: the node's code has already crashed or blocked its process " + MAX_CRASHES
-                            + " times; fix these failures first");
+            return new RunOutcome.FailedOutsideRun(Property.CRASH, Text.of("run.too-many-crashes", MAX_CRASHES));
         }
         // code that keeps ending its process must not disturb other requests
         if (crashes.get() >= CRASHES_BEFORE_OWN_PROCESSES) {
@@ -116,7 +113,7 @@ public final class WorkerPool implements Workers {
 
     private RunOutcome executeInOwnProcess(RunRequest request) {
         if (closed) {
-            return new RunOutcome.NotRun("not run: the grading was cancelled");
+            return new RunOutcome.NotRun(Text.of("run.cancelled"));
         }
         try (WorkerProcess process = new WorkerProcess(1, options)) {
             RunOutcome outcome = process.execute(request).orElse(null);
@@ -133,12 +130,11 @@ public final class WorkerPool implements Workers {
         }
     }
 
-    private String describeExit(int exitCode, RunRequest request) {
+    private Text describeExit(int exitCode, RunRequest request) {
         if (exitCode == Worker.EXIT_OUT_OF_MEMORY) {
-            return "the node's code used up all memory";
+            return Text.of("run.out-of-memory");
         }
-        return "the node's code ended its process (exit code " + exitCode + ") before the test was over"
-                + scanResults.possibleExits(request.classes());
+        return Text.of("run.process-ended", exitCode, scanResults.possibleExits(request.classes()));
     }
 
     @Override

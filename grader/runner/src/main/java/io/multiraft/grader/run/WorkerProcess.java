@@ -5,6 +5,7 @@ import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class WorkerProcess implements AutoCloseable {
         }
         requests = process.outputWriter(StandardCharsets.UTF_8);
         send(nonce);
-        reader = new Thread(this::readReplies, "worker replies");
+        reader = new Thread(this::readReplies, "worker-replies");
         reader.setDaemon(true);
         reader.start();
     }
@@ -122,11 +123,9 @@ final class WorkerProcess implements AutoCloseable {
     }
 
     /** Why the process has ended before it could run any code; empty if it got further. Waits until it has ended. */
-    Optional<String> startFailure() {
+    Optional<Text> startFailure() {
         Uninterruptibles.joinUninterruptibly(reader);
-        return hasStarted
-                ? Optional.empty()
-                : Optional.of("Java cannot start the process for the tests" + startMessage);
+        return hasStarted ? Optional.empty() : Optional.of(Text.of("run.worker-not-started", startMessage));
     }
 
     boolean isAlive() {

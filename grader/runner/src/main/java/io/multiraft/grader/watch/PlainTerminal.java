@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import io.multiraft.grader.text.Text;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -11,7 +12,7 @@ final class PlainTerminal implements Terminal {
 
     PlainTerminal(PrintStream out) {
         this.out = out;
-        out.println("This terminal cannot redraw its screen, so only changes are printed. Press Enter after a key.");
+        out.println(Text.format("watch.plain-terminal"));
     }
 
     @Override

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -12,6 +12,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.WorkerPool;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -30,7 +31,7 @@ final class StepRun {
     /** Receives the results, on other threads. */
     interface Listener {
         /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
-        void failed(TestCase test, Property property, String message);
+        void failed(TestCase test, Finding finding);
 
         /** {@code test} is finished. */
         void finished(GradeReport.Test test);
@@ -72,7 +73,7 @@ final class StepRun {
         } catch (ImplementationException e) {
             listener.stopped(e.getMessage());
         } catch (RuntimeException e) {
-            listener.stopped("error in the grader: " + e);
+            listener.stopped(Text.format("watch.grader-error", e));
         }
     }
 
@@ -128,8 +129,8 @@ final class StepRun {
             }
 
             @Override
-            public void failed(TestCase failed, Property property, String message) {
-                listener.failed(failed, property, message);
+            public void failed(TestCase failed, Finding finding) {
+                listener.failed(failed, finding);
             }
         });
         begin(next, test);

@@ -18,7 +18,7 @@ interface Terminal extends AutoCloseable {
      */
     static Terminal open() {
         Terminal terminal = Console.IS_WINDOWS ? onWindows() : UnixTerminal.open();
-        Runtime.getRuntime().addShutdownHook(new Thread(terminal::close, "restore terminal"));
+        Runtime.getRuntime().addShutdownHook(new Thread(terminal::close, "restore-terminal"));
         return terminal;
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.console.Console;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -29,9 +30,8 @@ final class UnixTerminal implements Terminal {
     /** Returns a {@link PlainTerminal} if {@code stty} is missing or the output does not understand escape codes. */
     static Terminal open() {
         try {
-            String settings = stty("-g")
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("watch needs a terminal; use ./lab grade in scripts"));
+            String settings =
+                    stty("-g").orElseThrow(() -> new IllegalArgumentException(Text.format("watch.needs-terminal")));
             return Console.isTerminal() && Console.understandsEscapeCodes()
                     ? new UnixTerminal(settings)
                     : new PlainTerminal(System.out);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
@@ -121,8 +121,8 @@ public final class Watch {
         screen = newScreen;
         run = new StepRun(home, order, workers, new StepRun.Listener() {
             @Override
-            public void failed(TestCase test, Property property, String message) {
-                events.add(() -> newScreen.failed(test, property, message));
+            public void failed(TestCase test, Finding finding) {
+                events.add(() -> newScreen.failed(test, finding));
             }
 
             @Override

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
@@ -9,6 +11,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -17,12 +20,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What {@code ./lab watch} shows about the tests of one step, for one version of the code. */
 final class WatchScreen {
     private static final int BAR_WIDTH = 24;
     private static final int MAX_COMPILER_LINES = 16;
+
+    /** A line of the compiler with a place, or below one. The notes follow the last such line. */
+    private static final Pattern PART_OF_ERROR = Pattern.compile("\\.java:\\d+: |^[\\s^]");
 
     /** Number of events of a model-based test that fit on the screen; the HTML page shows all events. */
     private static final int MAX_EVENTS = 8;
@@ -31,8 +38,7 @@ final class WatchScreen {
     private record Failure(
             String test,
             String title,
-            Property property,
-            String message,
+            Finding finding,
             List<String> events,
             Optional<String> layer,
             Optional<Path> page) {}
@@ -60,10 +66,10 @@ final class WatchScreen {
         this.failedBefore = failedBefore;
     }
 
-    void failed(TestCase test, Property property, String message) {
+    void failed(TestCase test, Finding finding) {
         if (failure.isEmpty()) {
-            failure = Optional.of(new Failure(
-                    test.name(), test.title(), property, message, List.of(), Optional.empty(), Optional.empty()));
+            failure = Optional.of(
+                    new Failure(test.name(), test.title(), finding, List.of(), Optional.empty(), Optional.empty()));
             shownHintLevels = 1;
         }
     }
@@ -77,8 +83,7 @@ final class WatchScreen {
             failure = Optional.of(new Failure(
                     test.name(),
                     test.title(),
-                    test.failure().property(),
-                    test.failure().message(),
+                    test.failure().finding(),
                     test.failure().schedule() == null ? test.failure().story() : List.of(),
                     Optional.ofNullable(test.failure().layer()),
                     Optional.ofNullable(test.failure().picture()).map(home::resolve)));
@@ -123,6 +128,10 @@ final class WatchScreen {
         return tests.stream().allMatch(this::hasPassed);
     }
 
+    private boolean hasEarlierLab() {
+        return !step.lab().equals(LabDescription.ALL.get(0).name());
+    }
+
     private boolean isLastStep() {
         return step.next(home).isEmpty();
     }
@@ -139,7 +148,7 @@ final class WatchScreen {
         long points =
                 results.values().stream().mapToLong(GradeReport.Test::earned).sum();
         long max = tests.stream().mapToLong(TestCase::points).sum();
-        out.println("Step " + step.name() + ": " + step.title() + ", " + points + " of " + max + " points");
+        out.println(Text.format("watch.title", step.name(), step.title(), points, max));
         out.println();
         if (listShown) {
             printList(out);
@@ -168,7 +177,9 @@ final class WatchScreen {
             GradeReport.Test result = results.get(test.name());
             String status = result == null
                     ? ""
-                    : result.status() == Status.PASSED ? "ok" : result.status().label();
+                    : result.status() == Status.PASSED
+                            ? Text.format("report.mark-passed")
+                            : result.status().label();
             out.println(String.format(Locale.ROOT, "  %-12s %s", status, test.title()));
         }
     }
@@ -179,61 +190,79 @@ final class WatchScreen {
                 .findFirst();
         failedBefore
                 .filter(this::hasPassed)
-                .ifPresent(test -> TextReport.printParagraph(out, width, "FIXED", test.title()));
+                .ifPresent(test -> TextReport.printParagraph(out, width, Text.format("watch.fixed"), test.title()));
         if (stopReason.isPresent()) {
-            out.println("  THE CODE CANNOT BE TESTED");
+            out.println("  " + Text.format("watch.cannot-test"));
             List<String> message = stopReason.get().lines().toList();
             message.stream().limit(MAX_COMPILER_LINES).forEach(out::println);
             if (message.size() > MAX_COMPILER_LINES) {
-                message.stream()
-                        .skip(MAX_COMPILER_LINES)
-                        .filter(line -> line.startsWith("note: "))
-                        .forEach(out::println);
-                out.println("... " + message.get(message.size() - 1)); // the number of errors
+                int last = message.size() - 1;
+                int notes = last;
+                while (notes > MAX_COMPILER_LINES
+                        && !PART_OF_ERROR.matcher(message.get(notes - 1)).find()) {
+                    notes--;
+                }
+                message.subList(notes, last).forEach(out::println);
+                out.println("... " + message.get(last)); // the number of errors
             }
         } else if (failure.isPresent()) {
             printFailure(out, width, failure.get());
         } else if (withoutResult.isPresent()) {
             printTask(out, width, withoutResult.get());
         } else if (isStepComplete()) {
-            out.println("  ALL TESTS PASSED." + (isLastStep() ? "" : " Press n for the next step."));
+            out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
         } else {
-            out.println(results.isEmpty() ? "  Running the tests ..." : "  No failure so far.");
-            if (results.isEmpty() && !step.lab().equals("lab1")) {
-                out.println("  If you have changed an earlier lab, it is tested first. This can take a minute.");
+            out.println("  " + (results.isEmpty() ? Text.format("watch.running") : Text.format("watch.no-failure")));
+            if (results.isEmpty() && hasEarlierLab()) {
+                out.println("  " + Text.format("watch.earlier-lab-first"));
             }
         }
     }
 
     private void printFailure(PrintWriter out, int width, Failure shown) {
-        TextReport.printParagraph(out, width, "FAILED", shown.title());
-        TextReport.printParagraph(out, width, "details", shown.message());
+        Finding finding = shown.finding();
+        TextReport.printParagraph(out, width, Text.format("watch.failed"), shown.title());
+        TextReport.printParagraph(
+                out, width, Text.format("report.label-details"), GradeReport.Failure.singleLine(finding.facts()));
         List<String> events = shown.events();
         TextReport.printParagraphs(
-                out, width, "events", events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size()));
-        if (!step.lab().equals("lab1")) { // the bug may be in an earlier lab
-            shown.layer().ifPresent(layer -> TextReport.printParagraph(out, width, "layer", layer));
+                out,
+                width,
+                Text.format("report.label-events"),
+                events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size()));
+        if (hasEarlierLab()) { // the bug may be in an earlier lab
+            shown.layer()
+                    .ifPresent(
+                            layer -> TextReport.printParagraph(out, width, Text.format("report.label-layer"), layer));
         }
-        if (shown.property() != null) {
+        if (finding.property() != null) {
             TextReport.printParagraph(
                     out,
                     width,
-                    "violated",
-                    shown.property() + ". " + shown.property().meaning());
+                    Text.format("report.label-violated"),
+                    Text.format(
+                            "report.property",
+                            finding.property(),
+                            finding.property().meaning()));
             HintText hint = HintText.forFailure(
-                    home, shown.property(), step.name(), shown.test(), shown.title(), shown.message());
-            SourceMethods.locateFrame(home, shown.message())
+                    home, Hints.forFinding(finding, step.name(), shown.test()), shown.title(), finding.property());
+            finding.facts().arguments().stream()
+                    .filter(argument -> argument.name().equals("frame"))
+                    .flatMap(frame ->
+                            SourceMethods.locateFrame(home, frame.value().toString()).stream())
+                    .findFirst()
                     .ifPresentOrElse(
-                            place -> TextReport.printParagraph(out, width, "source", place),
+                            place -> TextReport.printParagraph(out, width, Text.format("report.label-source"), place),
                             () -> hint.place()
-                                    .ifPresent(place -> TextReport.printParagraph(out, width, "look at", place)));
+                                    .ifPresent(place -> TextReport.printParagraph(
+                                            out, width, Text.format("watch.look-at"), place)));
             printHint(out, width, hint);
         }
         TextReport.printParagraph(
                 out,
                 width,
-                "page",
-                shown.page().map(page -> home.relativize(page).toString()).orElse("is being written ..."));
+                Text.format("report.label-page"),
+                shown.page().map(page -> home.relativize(page).toString()).orElse(Text.format("watch.being-written")));
     }
 
     /**
@@ -242,19 +271,26 @@ final class WatchScreen {
      */
     private void printTask(PrintWriter out, int width, GradeReport.Test test) {
         String task = test.failure().message();
-        TextReport.printParagraph(out, width, test.status() == Status.NOT_STARTED ? "TO DO" : "NO RESULT", task);
+        TextReport.printParagraph(
+                out,
+                width,
+                test.status() == Status.NOT_STARTED ? Text.format("watch.to-do") : Text.format("watch.no-result"),
+                task);
         SourceMethods.unwrittenMethods(home).stream()
                 .filter(method -> task.equals(method.step() + ": " + method.instruction()))
                 .findFirst()
                 .ifPresent(method -> TextReport.printParagraph(
-                        out, width, "source", home.relativize(method.file()) + ":" + method.line()));
-        TextReport.printParagraph(out, width, "handout", step.handout());
+                        out,
+                        width,
+                        Text.format("report.label-source"),
+                        home.relativize(method.file()) + ":" + method.line()));
+        TextReport.printParagraph(out, width, Text.format("report.label-handout"), step.handout());
         printHint(out, width, HintText.forStep(home, step.name()));
     }
 
     private void printHint(PrintWriter out, int width, HintText hint) {
         shownHintLevels = Math.min(shownHintLevels, hint.levels().size());
-        String label = "hint";
+        String label = Text.format("report.label-hint");
         for (String level : hint.levels().subList(0, shownHintLevels)) {
             TextReport.printParagraph(out, width, label, level);
             label = "";
@@ -266,12 +302,14 @@ final class WatchScreen {
                 .filter(test -> test.status() == Status.PASSED)
                 .count();
         int filled = BAR_WIDTH * results.size() / tests.size();
-        return "[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] " + passed + " of " + tests.size()
-                + " tests passed" + (ended ? ". Waiting until you save a file." : ", running ...");
+        return "[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] "
+                + (ended
+                        ? Text.format("watch.waiting", passed, tests.size())
+                        : Text.format("watch.progress", passed, tests.size()));
     }
 
     private String keys() {
-        return (isStepComplete() && !isLastStep() ? "n next step   " : "")
-                + "h hint   p page   r run again   l list   q quit";
+        return (isStepComplete() && !isLastStep() ? Text.format("watch.next-key") + "   " : "")
+                + Text.format("watch.keys");
     }
 }

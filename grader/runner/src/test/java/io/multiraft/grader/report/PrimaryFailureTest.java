@@ -3,8 +3,10 @@ package io.multiraft.grader.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -60,8 +62,12 @@ final class PrimaryFailureTest {
     }
 
     private static GradeReport.Test failedTest(String name, String step, TestKind kind, Property property) {
-        GradeReport.Failure failure = new GradeReport.Failure(
-                property, "raft", "facts", null, null, null, "replay", 1, 1, List.of(), "hint", "handout");
+        GradeReport.Failure failure = GradeReport.Failure.of(
+                new Finding(property, Text.verbatim("facts")),
+                "raft",
+                GradeReport.Failure.Run.NONE,
+                Text.verbatim("hint"),
+                "handout");
         return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, step, kind);
     }
 }

@@ -3,9 +3,11 @@ package io.multiraft.grader.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -14,8 +16,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TextReportTest {
-    private static final String CRASH = "n1 threw java.lang.NullPointerException at io.multiraft.lab1.RaftLog.last"
-            + "(RaftLog.java:41), called from RaftNode.java:%d. This happened while it handled timer election.";
+    private static Text crash(int caller) {
+        Text place = Text.of(
+                "load.at-called-from", "io.multiraft.lab1.RaftLog.last(RaftLog.java:41)", "RaftNode.java:" + caller);
+        return Text.of("run.node-error", "java.lang.NullPointerException", place);
+    }
 
     private static String reportOf(GradeReport.Step... steps) {
         StringWriter text = new StringWriter();
@@ -30,9 +35,9 @@ class TextReportTest {
                 name, name, 1, 0, status, 1, 1, 1, 1, Map.of(), "", failure, step, TestKind.RANDOMIZED);
     }
 
-    private static GradeReport.Test failed(String name, String step, Property property, String message) {
-        GradeReport.Failure failure = new GradeReport.Failure(
-                property, "raft", message, null, null, null, null, 0, 0, List.of(), "hint", "handout");
+    private static GradeReport.Test failed(String name, String step, Property property, Text facts) {
+        GradeReport.Failure failure = GradeReport.Failure.of(
+                new Finding(property, facts), "raft", GradeReport.Failure.Run.NONE, Text.verbatim("hint"), "handout");
         return test(name, step, Status.FAILED, failure);
     }
 
@@ -45,12 +50,12 @@ class TextReportTest {
         String text = reportOf(
                 failedStep(
                         "1A",
-                        failed("first", "1A", Property.CRASH, CRASH.formatted(7)),
-                        failed("second", "1A", Property.CRASH, CRASH.formatted(8))),
+                        failed("first", "1A", Property.CRASH, crash(7)),
+                        failed("second", "1A", Property.CRASH, crash(8))),
                 failedStep(
                         "1B",
-                        failed("third", "1B", Property.CRASH, CRASH.formatted(9)),
-                        failed("fourth", "1B", Property.CRASH, CRASH.formatted(10))));
+                        failed("third", "1B", Property.CRASH, crash(9)),
+                        failed("fourth", "1B", Property.CRASH, crash(10))));
         assertThat(text)
                 .contains("all 2 tests failed for the same reason:")
                 .contains("all 2 tests failed for the same reason as in step 1A");
@@ -60,10 +65,10 @@ class TextReportTest {
 
     @Test
     void testsThatWereNotRunAreCountedWithThoseThatFailedForTheSameReason() {
-        String reason = "the code was not run: RaftLog.java:41 uses new Thread: a node runs in a single event loop";
+        Text reason = Text.verbatim("the code was not run: RaftLog.java:41 uses new Thread");
         String text = reportOf(failedStep(
                 "1A",
-                failed("skipped", "1A", Property.DETERMINISM, GradeReport.Failure.SKIPPED + reason),
+                failed("skipped", "1A", Property.DETERMINISM, GradeReport.Failure.skipped(reason)),
                 failed("failed", "1A", Property.DETERMINISM, reason)));
         assertThat(text)
                 .contains(
@@ -75,17 +80,24 @@ class TextReportTest {
     void differentViolationsInOneStepAreListedSeparately() {
         String text = reportOf(failedStep(
                 "1A",
-                failed("first", "1A", Property.PROTOCOL, "n1 did not reply."),
-                failed("second", "1A", Property.VOTE_ONCE, "n1 voted twice. " + "And so on. ".repeat(100))));
+                failed("first", "1A", Property.PROTOCOL, Text.verbatim("n1 did not reply.")),
+                failed(
+                        "second",
+                        "1A",
+                        Property.VOTE_ONCE,
+                        Text.verbatim("n1 voted twice. " + "And so on. ".repeat(100)))));
         assertThat(text).contains("PROTOCOL: n1 did not reply.\n").contains("VOTE_ONCE: n1 voted twice. And so on.");
         assertThat(text.lines()).allMatch(line -> line.length() < 450).anyMatch(line -> line.endsWith("And so on. …"));
     }
 
     @Test
     void aStepThatIsNotStartedShowsItsUnwrittenMethodsAndNoFailures() {
-        GradeReport.Test todo =
-                test("first", "1A", Status.NOT_STARTED, GradeReport.Failure.ofMessage("1A: reply to RequestVote"));
-        GradeReport.Test failed = failed("second", "1A", Property.LIVENESS, "There is no leader.");
+        GradeReport.Test todo = test(
+                "first",
+                "1A",
+                Status.NOT_STARTED,
+                GradeReport.Failure.of(Text.of("run.to-do", "1A", "1A: reply to RequestVote")));
+        GradeReport.Test failed = failed("second", "1A", Property.LIVENESS, Text.verbatim("There is no leader."));
         List<UnwrittenMethod> open = List.of(
                 new UnwrittenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote", true),
                 new UnwrittenMethod("1A", Path.of("Quorum.java"), 9, "majority", "", false));

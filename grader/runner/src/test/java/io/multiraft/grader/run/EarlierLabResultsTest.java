@@ -9,6 +9,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.EarlierLabResults.LabResult;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -63,19 +64,19 @@ class EarlierLabResultsTest {
     @Test
     void theNextTaskIsTakenFromAPublicTest() {
         LabResult result = summarize(notStarted("hidden", "nine servers"), notStarted("public", "1B: propose"));
-        assertThat(result.nextTask()).isEqualTo("1B: propose");
+        assertThat(result.nextTask()).hasToString("1B: propose");
     }
 
     @Test
     void aHiddenTestThatIsNotStartedIsAProblemWithoutItsMessage() {
         assertThat(summarize(notStarted("hidden", "nine servers")))
-                .isEqualTo(new LabResult(Map.of("1B", "is not started"), ""));
+                .isEqualTo(new LabResult(Map.of("1B", Text.of("run.step-not-started", "1B")), Text.EMPTY));
     }
 
     @Test
     void aHiddenTestThatDoesNotPassIsNotNamed() {
         assertThat(summarize(test("hidden", Status.INCONCLUSIVE, "")).problems())
-                .containsEntry("1B", "does not pass a hidden test");
+                .containsEntry("1B", Text.of("run.step-fails-hidden-test", "1B"));
     }
 
     private static LabResult summarize(GradeReport.Test... tests) {
@@ -90,7 +91,7 @@ class EarlierLabResultsTest {
     }
 
     private static GradeReport.Test test(String name, Status status, String message) {
-        GradeReport.Failure failure = GradeReport.Failure.ofMessage(message);
+        GradeReport.Failure failure = GradeReport.Failure.of(Text.verbatim(message));
         return new GradeReport.Test(name, name, 0, 0, status, 0, 0, 0, 0, Map.of(), null, failure, "1B", null);
     }
 }

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values that a finding is about: logs side by side, owners of buckets, and the data of a test without a network.
+
+import { html } from './elements.js';
+import { say } from './messages.js';
+import { parseLog } from './state-panel.js';
+
+/** @typedef {{name: string, type: string, value: string | number}} Argument */
+/** @typedef {{failed: boolean, property?: string, meaning?: string, facts?: string, title: string, evidence?: {arguments: Argument[], rules: string[]}}} Heading */
+/** @typedef {{from: number, to: number, term: string}} Segment */
+/** @typedef {{lane: number, segments: Segment[], commitIndex: number}} Log */
+/** @typedef {{event: number, bucket: number, gid: number, status: string, version: number}} BucketChange */
+/**
+ * @typedef {object} RunData
+ * @property {{name: string, group?: string}[]} lanes
+ * @property {{lane?: number}[]} events
+ * @property {number[][]} eventsOfLane
+ * @property {BucketChange[]} bucketChanges
+ * @property {{version: number, bucket: number, gid: number}[]} owners
+ * @property {() => number[]} orderedLanes
+ * @property {(index: number) => {log?: string | null, commitIndex?: number}} stateAfter
+ */
+
+const PROPERTIES_OF_LOGS = ['LOG_MATCHING', 'LEADER_COMPLETENESS', 'STATE_MACHINE_SAFETY'];
+const COMPARED_ENTRIES = 12;
+const MAX_BUCKET_TABLES = 2;
+const MAX_VERSIONS = 8;
+
+/**
+ * The values of the finding's arguments of one type.
+ *
+ * @param {Heading} heading
+ * @param {string} type
+ */
+export function valuesOfType(heading, type) {
+  return [...new Set((heading.evidence?.arguments ?? []).filter((each) => each.type === type).map((each) => each.value))];
+}
+
+/**
+ * The logs after an event, of the group of the server that the finding names, or else of the event's own group.
+ *
+ * @param {RunData} run
+ * @param {Heading} heading
+ * @param {number} index
+ * @returns {Log[]}
+ */
+function logsAfter(run, heading, index) {
+  const servers = valuesOfType(heading, 'server');
+  const group = (run.lanes.find((lane) => servers.includes(lane.name)) ?? run.lanes[run.events[index].lane ?? 0])?.group;
+  return run.orderedLanes().flatMap((lane) => {
+    const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
+    const { log, commitIndex = 0 } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
+    return typeof log === 'string' ? [{ lane, segments: parseLog(log), commitIndex }] : [];
+  });
+}
+
+/**
+ * @param {Log} log
+ * @param {number} index
+ * @returns {string | undefined} the term of the entry; `?` if it is unknown, undefined if there is no such entry
+ */
+function termAt(log, index) {
+  return log.segments.find(({ from, to }) => from <= index && index <= to)?.term;
+}
+
+/**
+ * The servers' logs below each other, as in Figure 7 of the Raft paper; undefined if the finding is not about logs.
+ *
+ * @param {RunData} run
+ * @param {Heading} heading
+ * @param {number} index the selected event
+ */
+export function logComparison(run, heading, index) {
+  const named = valuesOfType(heading, 'index').map(Number).filter((each) => each > 0);
+  const logs = named.length || PROPERTIES_OF_LOGS.includes(heading.property ?? '') ? logsAfter(run, heading, index) : [];
+  const segments = logs.flatMap((log) => log.segments);
+  if (!segments.length) return undefined;
+  const differs = (/** @type {number} */ at) => new Set(logs.map((log) => termAt(log, at) ?? '?').filter((term) => term !== '?')).size > 1;
+  const firstDifference = Math.min(...segments.map(({ from }) => from).filter(differs));
+  const end = Math.max(...segments.map(({ to }) => to));
+  const focus = Math.min(named[0] ?? firstDifference, end);
+  const first = Math.max(1, Math.min(focus - COMPARED_ENTRIES / 2, end - COMPARED_ENTRIES + 1));
+  const indices = Array.from({ length: Math.min(COMPARED_ENTRIES, end - first + 1) }, (none, offset) => first + offset);
+  const cell = (/** @type {Log} */ log, /** @type {number} */ at) => {
+    const term = termAt(log, at);
+    if (term === undefined) return html('td');
+    const classes = ['entry', term !== '?' && differs(at) ? 'differs' : '', at <= log.commitIndex ? 'committed' : ''];
+    return html('td', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, term);
+  };
+  const head = html('tr', {}, html('th', {}, say('index')), ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))));
+  const rows = logs.map((log) => html('tr', {}, html('th', {}, run.lanes[log.lane].name), ...indices.map((at) => cell(log, at))));
+  return html('section', { class: 'evidence logs' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('logs-legend')));
+}
+
+/**
+ * For each bucket of the finding: its owner in each configuration, and its statuses in each group up to an event.
+ *
+ * @param {RunData} run
+ * @param {Heading} heading
+ * @param {number} index the selected event
+ */
+export function bucketOwners(run, heading, index) {
+  const tables = valuesOfType(heading, 'bucket').map(Number).slice(0, MAX_BUCKET_TABLES).flatMap((bucket) => {
+    const changes = run.bucketChanges.filter((change) => change.bucket === bucket && change.event <= index);
+    const owners = run.owners.filter((owner) => owner.bucket === bucket);
+    const ascending = (/** @type {number[]} */ numbers) => [...new Set(numbers)].sort((a, b) => a - b);
+    const versions = ascending([...changes, ...owners].map(({ version }) => version));
+    const ownerIn = (/** @type {number} */ version) => owners.find((owner) => owner.version === version)?.gid;
+    const groups = ascending(changes.map(({ gid }) => gid));
+    const named = valuesOfType(heading, 'version').map(Number);
+    const isShown = (/** @type {number} */ version) => named.includes(version) || ownerIn(version) !== ownerIn(version - 1) || changes.some((change) => change.version === version);
+    const cell = (/** @type {number} */ version, /** @type {number} */ gid) =>
+      html('td', {}, ...changes.filter((change) => change.version === version && change.gid === gid).map(({ status }) => html('span', { class: `chip ${status}` }, status)));
+    const rows = versions.filter(isShown).slice(-MAX_VERSIONS).map((version) => {
+      const owner = ownerIn(version);
+      const name = owner === undefined ? '?' : owner === 0 ? say('no-owner') : String(owner);
+      return html('tr', {}, html('th', { class: named.includes(version) ? 'named' : '' }, String(version)), html('td', {}, name), ...groups.map((gid) => cell(version, gid)));
+    });
+    const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
+    return rows.length ? [html('h3', {}, say('owners', { bucket })), html('table', {}, html('tr', {}, ...head.map((name) => html('th', {}, name))), ...rows)] : [];
+  });
+  return tables.length ? html('section', { class: 'evidence owners' }, ...tables) : undefined;
+}
+
+/**
+ * Input, expected and actual result of a test without a network. Where the finding has no argument for a row, the row
+ * says the same in words.
+ *
+ * @param {Heading} heading
+ */
+export function valueTable(heading) {
+  const note = html('p', {}, say('no-network'));
+  if (!heading.failed) return note;
+  const { arguments: all = [], rules = [] } = heading.evidence ?? {};
+  const rowOf = (/** @type {Argument} */ { name }) => /^(expected|actual)/.exec(name)?.[1] ?? 'input';
+  /** @type {Record<string, (string | undefined)[]>} */
+  const words = { input: [heading.title], expected: rules.length ? rules : [heading.meaning], actual: [heading.facts] };
+  const rows = Object.keys(words).map((row) => {
+    const own = all.filter((argument) => rowOf(argument) === row);
+    const lines = [...new Set(own.map(({ name }) => name))].map((name) =>
+      html('div', {}, name === row ? '' : `${name} = `, html('code', {}, own.filter((each) => each.name === name).map(({ value }) => value).join(', '))),
+    );
+    return html('tr', { class: row }, html('th', {}, say(`row-${row}`)), html('td', {}, ...(lines.length ? lines : words[row].map((line) => html('div', {}, line)))));
+  });
+  return html('section', {}, note, html('table', {}, ...rows));
+}
