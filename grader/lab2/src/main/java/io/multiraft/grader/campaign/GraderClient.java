@@ -7,6 +7,7 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -173,7 +174,9 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
                     simulation.after(random.nextLong(1_000, LATE_COPY_MAX_MICROS), this::sendLateCopy);
                 }
             } else {
-                simulation.after(TIMEOUT_MICROS, () -> finish(new KvResult.GaveUp(server + " did not reply")));
+                simulation.after(
+                        TIMEOUT_MICROS,
+                        () -> finish(new KvResult.GaveUp(Text.format("kv.server-did-not-reply", server))));
             }
         }
 
@@ -203,7 +206,7 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
             case OK -> operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done();
             case NO_SUCH_KEY -> new KvResult.NoSuchKey();
             case TOO_LARGE -> new KvResult.TooLarge(reply.getLimitBytes());
-            default -> new KvResult.GaveUp("the server replied " + reply.getError());
+            default -> new KvResult.GaveUp(Text.format("kv.server-replied", reply.getError()));
         };
     }
 }

@@ -8,34 +8,24 @@ import java.util.List;
 /** The faults and client behaviour that the random schedules of each step of lab 2 may contain. */
 public enum KvProfile {
     /** 2A: clients send each command only once. There are no crashes. */
-    SINGLE_ATTEMPT(false, false, false),
+    SINGLE_ATTEMPT,
     /** 2B: clients retry commands. There are no crashes. */
-    RETRIES(true, false, false),
+    RETRIES,
     /** 2C: there are crashes, and logs are compacted. */
-    SNAPSHOTS(true, true, false),
+    SNAPSHOTS,
     /** 2D: like 2C, but most commands are reads. */
-    READS(true, true, true);
-
-    private final boolean hasRetries;
-    private final boolean hasCrashes;
-    private final boolean isReadHeavy;
-
-    KvProfile(boolean hasRetries, boolean hasCrashes, boolean isReadHeavy) {
-        this.hasRetries = hasRetries;
-        this.hasCrashes = hasCrashes;
-        this.isReadHeavy = isReadHeavy;
-    }
+    READS;
 
     boolean hasRetries() {
-        return hasRetries;
+        return this != SINGLE_ATTEMPT;
     }
 
     boolean hasCrashes() {
-        return hasCrashes;
+        return this == SNAPSHOTS || this == READS;
     }
 
     boolean isReadHeavy() {
-        return isReadHeavy;
+        return this == READS;
     }
 
     /**
@@ -44,7 +34,7 @@ public enum KvProfile {
      */
     List<String> methods() {
         List<String> methods = new ArrayList<>(List.of("DoCommand", "DoCommand", "RequestVote", "AppendEntries"));
-        if (hasCrashes) {
+        if (hasCrashes()) {
             methods.add("InstallSnapshot");
         }
         return methods;
@@ -52,6 +42,6 @@ public enum KvProfile {
 
     /** The events after which the grader may inject a fault. */
     List<String> faultTriggeringEvents() {
-        return hasCrashes ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
+        return hasCrashes() ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.campaign;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -150,8 +151,10 @@ abstract class StoreRun extends ReplicatedRun {
         }
         finalClient.execute(command, () -> {});
         awaitWhileProgressing(
-                "a " + command.getOperation() + " of the key \""
-                        + command.getKey().toStringUtf8() + "\" has no result",
+                Text.of(
+                        "kv.final-command-without-result",
+                        command.getOperation(),
+                        command.getKey().toStringUtf8()),
                 () -> finalClient.lastResult.isPresent());
         return finalClient.lastResult.get();
     }

@@ -87,7 +87,8 @@ public final class ClientNode<C extends Message, R> {
         });
     }
 
-    private static <C> C decode(Parser<C> parser, ByteString encoded) {
+    /** Decodes bytes that the grader itself has encoded. */
+    public static <C> C decode(Parser<C> parser, ByteString encoded) {
         try {
             return parser.parseFrom(encoded);
         } catch (InvalidProtocolBufferException e) {

@@ -2,9 +2,7 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.kv.KvServer;
-import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
@@ -42,7 +40,7 @@ public final class ScriptedRaft implements Raft {
     /** Task that confirms the leadership for all pending reads. */
     public static final String CONFIRM = "confirm";
 
-    /** Task that proposes its argument as a command without a client. {@link #decodeReply} decodes the result. */
+    /** Task that proposes its argument as a command without a client. The result is an encoded reply. */
     public static final String PROPOSE = "propose";
 
     private static final long TERM = 7;
@@ -58,7 +56,7 @@ public final class ScriptedRaft implements Raft {
     }
 
     /**
-     * Returns a factory for servers with a scripted Raft. {@code application} must reply with encoded {@link KvReply}s.
+     * Returns a factory for servers with a scripted Raft. {@code application} must reply with encoded {@code KvReply}s.
      */
     public static NodeRuntime.NodeFactory serverFactory(
             ServiceFactory factory,
@@ -85,15 +83,6 @@ public final class ScriptedRaft implements Raft {
                     (command, reply) -> service.proposeInternal(
                             command,
                             outcome -> reply.send(KvServer.toReply(outcome).toByteString())));
-        }
-    }
-
-    /** Decodes the result of {@link #PROPOSE}. */
-    public static KvReply decodeReply(ByteString result) {
-        try {
-            return KvReply.parseFrom(result);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException(e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.StoreWrapper;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.service.Application;
@@ -19,13 +20,13 @@ import java.util.function.Consumer;
  */
 final class CachingStore extends StoreWrapper {
     /** Longer than the clients' keys, so that it cannot collide with them. */
-    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number of writes");
+    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number-of-writes".replace('-', ' '));
 
-    private final Consumer<String> onMistake;
+    private final Consumer<Text> onMistake;
     private long writes;
 
     /** Wraps {@code store}; {@code onMistake} receives what the service has done wrong. */
-    CachingStore(Application<KvCommand> store, Consumer<String> onMistake) {
+    CachingStore(Application<KvCommand> store, Consumer<Text> onMistake) {
         super(store);
         this.onMistake = onMistake;
     }
@@ -36,9 +37,7 @@ final class CachingStore extends StoreWrapper {
 
     private void checkCache(StateReader state) {
         if (writes != storedWrites(state)) {
-            onMistake.accept("passes the application a state in which its write counter is " + storedWrites(state)
-                    + ", but the application last wrote or loaded " + writes + ". The state must keep all writes,"
-                    + " and Application.stateReplaced must be called after the state is loaded or replaced");
+            onMistake.accept(Text.of("kv-spec.stale-application", storedWrites(state), writes));
             writes = storedWrites(state);
         }
     }

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -64,34 +65,26 @@ final class ClientCommand {
         }
     }
 
-    private final String name;
+    private final Text name;
     private final KvCommand command;
-
-    /** How many more commands the caller gives to the client, each in the callback of the previous one. */
-    private final int followUps;
 
     private final long submittedMicros;
     private final List<Attempt> attempts = new ArrayList<>();
     private Optional<KvResult> result = Optional.empty();
     private long completedMicros;
 
-    ClientCommand(String name, KvCommand command, int followUps, long submittedMicros) {
+    ClientCommand(Text name, KvCommand command, long submittedMicros) {
         this.name = name;
         this.command = command;
-        this.followUps = followUps;
         this.submittedMicros = submittedMicros;
     }
 
-    String name() {
+    Text name() {
         return name;
     }
 
     KvCommand command() {
         return command;
-    }
-
-    int followUps() {
-        return followUps;
     }
 
     /** When the command was given to the client. */
@@ -118,8 +111,7 @@ final class ClientCommand {
      */
     void complete(KvResult newResult, long nowMicros) {
         if (result.isPresent()) {
-            throw CallbackFailure.of("a command can have only one result. " + name + " had the result " + result.get()
-                    + ", and now " + newResult);
+            throw CallbackFailure.of(Text.of("kv-spec.client-second-result", name, result.get(), newResult));
         }
         result = Optional.of(newResult);
         completedMicros = nowMicros;

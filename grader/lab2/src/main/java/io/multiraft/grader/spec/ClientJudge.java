@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-import io.multiraft.grader.check.Property;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.Message;
@@ -11,6 +17,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ClientCommand.Attempt;
 import io.multiraft.grader.spec.ClientSpecification.Reaction;
 import io.multiraft.grader.spec.ScriptedCluster.Group;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
@@ -65,8 +72,8 @@ final class ClientJudge implements Observer {
     private long lastActivity;
     private Optional<Long> clientId = Optional.empty();
 
-    /** For each group name, the server that returned the last result. Absent if the client gave up that command. */
-    private final Map<String, String> lastServers = new HashMap<>();
+    /** For each group, the server that returned the last result. Absent if the client gave up that command. */
+    private final Map<Long, String> lastServers = new HashMap<>();
 
     /** The server that a leader hint named at {@link #expectedSince}. The client must try it immediately. */
     private Optional<String> expectedServer = Optional.empty();
@@ -121,16 +128,15 @@ final class ClientJudge implements Observer {
         ClientCommand command = commands.stream()
                 .filter(each -> each.command().equals(request.getCommand()))
                 .findFirst()
-                .orElseThrow(() -> new Violation(
-                        Property.PROTOCOL, "c1 sends a command that it was not given: " + request.getCommand()));
+                .orElseThrow(
+                        () -> new Violation(PROTOCOL, Text.of("kv-spec.client-invents-command", request.getCommand())));
         checkOrder(command);
         checkNumbers(command, request);
         Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
-        Violation.unless(
+        require(
                 cluster.servers().contains(message.to()),
-                Property.PROTOCOL,
-                () -> "c1 sends " + command.name() + " to " + attempt.server()
-                        + ", which is not the address of a server");
+                PROTOCOL,
+                () -> Text.of("kv-spec.client-unknown-address", command.name(), attempt.server()));
         checkGroup(command, attempt);
         checkFirstServer(command, attempt);
         checkNextServer(command, attempt);
@@ -149,73 +155,66 @@ final class ClientJudge implements Observer {
 
     /** 2B 14: one command at a time, in order. */
     private void checkOrder(ClientCommand command) {
-        Violation.unless(
-                command.result().isEmpty(),
-                Property.RPC_BUDGET,
-                () -> "c1 sends " + command.name() + " again, although it has reported its result, "
-                        + command.result().orElseThrow());
+        command.result().ifPresent(result -> {
+            throw new Violation(RPC_BUDGET, Text.of("kv-spec.client-sends-after-result", command.name(), result));
+        });
         ClientCommand current = pendingCommand().orElseThrow();
-        Violation.unless(
+        require(
                 command == current,
-                Property.EXACTLY_ONCE,
-                () -> "c1 sends " + command.name() + ", but " + current.name() + " comes first and has no result yet");
+                EXACTLY_ONCE,
+                () -> Text.of("kv-spec.client-out-of-order", command.name(), current.name()));
     }
 
     /** 2B 12 and 13: the client id stays the same, and only a new command gets a new, higher sequence number. */
     private void checkNumbers(ClientCommand command, KvRequest request) {
-        Violation.unless(
-                clientId.orElse(request.getClientId()) == request.getClientId(),
-                Property.EXACTLY_ONCE,
-                () -> "c1 sends " + command.name() + " with the client id " + request.getClientId()
-                        + ", but its id was " + clientId.orElseThrow() + " before");
-        clientId = Optional.of(request.getClientId());
+        Text name = command.name();
+        long id = request.getClientId();
+        long firstId = clientId.orElse(id);
+        require(id == firstId, EXACTLY_ONCE, () -> Text.of("kv-spec.client-changes-id", name, id, firstId));
+        clientId = Optional.of(id);
         long sequence = request.getSequence();
-        command.lastAttempt()
-                .ifPresent(previous -> Violation.unless(
-                        previous.sequence() == sequence,
-                        Property.EXACTLY_ONCE,
-                        () -> "c1 sends " + command.name() + " with the sequence number " + sequence
-                                + ", but the previous attempt had the number " + previous.sequence()));
+        command.lastAttempt().filter(last -> last.sequence() != sequence).ifPresent(last -> {
+            long event = last.request().sentEvent();
+            throw new Violation(
+                    EXACTLY_ONCE, Text.of("kv-spec.client-changes-sequence", name, sequence, last.sequence(), event));
+        });
         long highest = commands.stream()
                 .filter(other -> other != command)
                 .flatMap(other -> other.attempts().stream())
                 .mapToLong(Attempt::sequence)
                 .max()
                 .orElse(0);
-        Violation.unless(
+        require(
                 sequence > highest,
-                Property.EXACTLY_ONCE,
-                () -> "c1 sends " + command.name() + " with the sequence number " + sequence
-                        + (highest == 0
-                                ? ", but the numbers must begin with 1"
-                                : ", but an earlier command had the number " + highest));
+                EXACTLY_ONCE,
+                () -> highest == 0
+                        ? Text.of("kv-spec.client-first-sequence", command.name(), sequence)
+                        : Text.of("kv-spec.client-reuses-sequence", command.name(), sequence, highest));
     }
 
     /** 4A 12: a command goes to the group that owns the bucket in the newest configuration that the client has. */
     private void checkGroup(ClientCommand command, Attempt attempt) {
-        Violation.unless(
-                cluster.permits(command.command(), attempt.server()),
-                Property.PROTOCOL,
-                () -> "c1 sends " + command.name() + " to " + attempt.server() + " of "
-                        + cluster.groupOf(attempt.server()).name()
-                        + ". But in the newest configuration that it has received, the bucket of the key belongs to "
-                        + cluster.groupFor(command.command())
-                                .map(group -> group.name() + " with the servers " + group.servers())
-                                .orElse("no group"));
+        require(cluster.permits(command.command(), attempt.server()), PROTOCOL, () -> {
+            long gid = cluster.groupOf(attempt.server()).gid();
+            Text owner =
+                    cluster.groupFor(command.command()).map(Group::describe).orElse(Text.of("kv-spec.no-group"));
+            return Text.of("kv-spec.client-wrong-group", command.name(), attempt.server(), gid, owner);
+        });
     }
 
     /** 2B 16 and 4A 13: the next command for a group goes first to the server that has returned the last result. */
     private void checkFirstServer(ClientCommand command, Attempt attempt) {
         Group receiver = cluster.groupOf(attempt.server());
-        String group = receiver.name();
-        String last = Optional.ofNullable(lastServers.get(group))
+        long gid = receiver.gid();
+        String last = Optional.ofNullable(lastServers.get(gid))
                 .filter(receiver.servers()::contains)
                 .orElse(attempt.server());
-        Violation.unless(
+        require(
                 !command.attempts().isEmpty() || last.equals(attempt.server()),
-                Property.RPC_BUDGET,
-                () -> "c1 sends " + command.name() + " first to " + attempt.server() + ", but the last result"
-                        + (group.isEmpty() ? "" : " of " + group) + " came from " + last);
+                RPC_BUDGET,
+                () -> gid == 0
+                        ? Text.of("kv-spec.client-forgets-leader", command.name(), attempt.server(), last)
+                        : Text.of("kv-spec.client-forgets-group-leader", command.name(), attempt.server(), gid, last));
     }
 
     /**
@@ -229,14 +228,13 @@ final class ClientJudge implements Observer {
                 .map(KvReply::getError)
                 .filter(error -> error == ErrorCode.NOT_LEADER
                         || (error == ErrorCode.TIMEOUT && cluster.requiresNextServerAfterTimeout()));
-        Violation.unless(
+        require(
                 uselessReply.isEmpty()
                         || isNamedAsLeader(command, attempt.server())
                         || cluster.groupOf(attempt.server()).servers().size() == 1,
-                Property.LIVENESS,
-                () -> "c1 sends " + command.name() + " to " + attempt.server()
-                        + " again, although the reply of this server was " + uselessReply.orElseThrow()
-                        + " and named no other server of its group. It must try the next server");
+                LIVENESS,
+                () -> Text.of(
+                        "kv-spec.client-repeats-server", command.name(), attempt.server(), uselessReply.orElseThrow()));
     }
 
     /**
@@ -248,26 +246,24 @@ final class ClientJudge implements Observer {
         if (previous.isEmpty()) {
             return;
         }
+        Text name = command.name();
         long gap = attempt.sentMicros() - previous.get().sentMicros();
-        Violation.unless(
+        require(
                 gap >= backoff - MILLI
                         || isNamedAsLeader(command, attempt.server())
                         || totalConfigCount() > previous.get().configCount(),
-                Property.RPC_BUDGET,
-                () -> "c1 sends " + command.name() + " to " + attempt.server() + " only " + gap / MILLI
-                        + " ms after the previous attempt. The backoff is " + backoff / MILLI
-                        + " ms, and no reply has named " + attempt.server() + " as the leader");
+                RPC_BUDGET,
+                () -> Text.of("kv-spec.client-skips-backoff", name, attempt.server(), gap / MILLI, backoff / MILLI));
         List<Attempt> attempts = command.attempts();
         for (int i = 0; i < attempts.size(); i++) {
             long time = attempt.sentMicros() - attempts.get(i).sentMicros();
+            long millis = (time + MILLI - 1) / MILLI;
             int count = attempts.size() + 1 - i;
             long newConfigs = cluster.countConfigsSince(attempts.get(i).sentMicros());
-            Violation.unless(
+            require(
                     count <= 3 + 2 * time / backoff + 2 * newConfigs,
-                    Property.RPC_BUDGET,
-                    () -> "c1 has sent " + command.name() + " " + count + " times within " + (time + MILLI - 1) / MILLI
-                            + " ms. With a backoff of " + backoff / MILLI
-                            + " ms, it may send at most two requests per backoff on average");
+                    RPC_BUDGET,
+                    () -> Text.of("kv-spec.client-too-many-attempts", name, count, millis, backoff / MILLI));
         }
     }
 
@@ -287,12 +283,10 @@ final class ClientJudge implements Observer {
         boolean isWithoutReply = latest.stream().allMatch(each -> each.reply().isEmpty());
         Set<String> tried = new HashSet<>();
         latest.forEach(each -> tried.add(each.server()));
-        Violation.unless(
+        require(
                 !isWithoutReply || tried.size() == servers.size(),
-                Property.LIVENESS,
-                () -> "The last " + window + " attempts of " + command.name()
-                        + " have had no reply, but c1 has tried only " + tried + " of the " + servers.size()
-                        + " servers in these attempts");
+                LIVENESS,
+                () -> Text.of("kv-spec.client-omits-servers", window, command.name(), tried, servers.size()));
     }
 
     /** 4A: if a group does not reply, the client queries the configuration, because the group may have left. */
@@ -305,12 +299,11 @@ final class ClientJudge implements Observer {
                                 && attempts.get(i + 1).sentMicros()
                                                 - attempts.get(i).sentMicros()
                                         >= attemptTimeout);
-        Violation.unless(
+        require(
                 !haveTimedOut
                         || !cluster.hasOmittedQuerySince(attempts.get(first).sentMicros()),
-                Property.LIVENESS,
-                () -> "c1 got no reply to " + MAX_TIMEOUTS_WITHOUT_QUERY + " consecutive attempts of " + command.name()
-                        + ", but has not queried the configuration meanwhile. The group may have left");
+                LIVENESS,
+                () -> Text.of("kv-spec.client-omits-query", MAX_TIMEOUTS_WITHOUT_QUERY, command.name()));
     }
 
     // ==== Replies and results ========================================================================================
@@ -346,10 +339,8 @@ final class ClientJudge implements Observer {
         long now = simulation.nowMicros();
         boolean isOnlyHint = lastHintMicros.isEmpty() || now - lastHintMicros.get() > backoff;
         lastHintMicros = Optional.of(now);
-        if (isLatest(command, attempt)
-                && isAnsweredInTime(attempt)
-                && !mayResultFromHint(command, attempt)
-                && isOnlyHint) {
+        boolean isLatest = command.lastAttempt().equals(Optional.of(attempt));
+        if (isLatest && isAnsweredInTime(attempt) && !mayResultFromHint(command, attempt) && isOnlyHint) {
             expectedServer = Optional.of(reply.getLeaderHint());
             expectedSince = now;
         }
@@ -388,10 +379,6 @@ final class ClientJudge implements Observer {
         return attempt.repliedMicros() - attempt.sentMicros() < attemptTimeout;
     }
 
-    private static boolean isLatest(ClientCommand command, Attempt attempt) {
-        return command.lastAttempt().equals(Optional.of(attempt));
-    }
-
     /** The client has reported the result of a command. */
     void completed(ClientCommand command, KvResult result) {
         expectedServer = Optional.empty();
@@ -399,12 +386,12 @@ final class ClientJudge implements Observer {
         lastActivity = currentSince;
         command.attempts()
                 .forEach(attempt ->
-                        lastServers.remove(cluster.groupOf(attempt.server()).name()));
+                        lastServers.remove(cluster.groupOf(attempt.server()).gid()));
         command.attempts().stream()
                 .filter(attempt -> isResultOf(command, attempt, result))
                 .max(Comparator.comparing(Attempt::repliedMicros))
                 .map(Attempt::server)
-                .ifPresent(server -> lastServers.put(cluster.groupOf(server).name(), server));
+                .ifPresent(server -> lastServers.put(cluster.groupOf(server).gid(), server));
     }
 
     private static boolean isResultOf(ClientCommand command, Attempt attempt, KvResult result) {
@@ -416,37 +403,33 @@ final class ClientJudge implements Observer {
     /** 2B 18 and 19: compares a result with the replies that the client had received. */
     void judgeResult(ClientCommand command) {
         KvResult result = command.result().orElseThrow();
+        Text name = command.name();
         if (result instanceof KvResult.GaveUp gaveUp) {
+            long latency = command.latencyMicros();
             boolean isRetryUseless = command.attempts().stream()
                     .anyMatch(attempt -> attempt.reply()
                             .filter(reply -> reactionTo(attempt, reply) == Reaction.GIVE_UP)
                             .isPresent());
-            Violation.unless(
-                    isRetryUseless || command.latencyMicros() >= deadline - DEADLINE_TOLERANCE,
-                    Property.LIVENESS,
-                    () -> "c1 gives up " + command.name() + " after " + command.latencyMicros() / MILLI
-                            + " ms, but the deadline is " + deadline / MILLI + " ms. The reason that c1 gives is \""
-                            + gaveUp.reason() + "\"");
-            Violation.unless(
-                    !gaveUp.reason().isBlank(),
-                    Property.LIVENESS,
-                    () -> "c1 gives up " + command.name() + " without a reason");
+            require(
+                    isRetryUseless || latency >= deadline - DEADLINE_TOLERANCE,
+                    LIVENESS,
+                    () -> Text.of(
+                            "kv-spec.client-gives-up-early", name, latency / MILLI, deadline / MILLI, gaveUp.reason()));
+            require(!gaveUp.reason().isBlank(), LIVENESS, () -> Text.of("kv-spec.client-gives-no-reason", name));
             // an attempt that began while the bucket had a group needs time to end, plus two backoffs
-            long sinceMicros = command.submittedMicros()
-                    + (command.attempts().isEmpty() ? 0 : command.latencyMicros() - 3 * attemptTimeout);
+            long sinceMicros =
+                    command.submittedMicros() + (command.attempts().isEmpty() ? 0 : latency - 3 * attemptTimeout);
             String required = cluster.requiredReason(command.command(), sinceMicros);
-            Violation.unless(
+            require(
                     isRetryUseless || gaveUp.reason().contains(required),
-                    Property.LIVENESS,
-                    () -> "c1 gives up " + command.name() + " with the reason \"" + gaveUp.reason()
-                            + "\", but the reason must contain \"" + required + "\"");
+                    LIVENESS,
+                    () -> Text.of("kv-spec.client-gives-wrong-reason", name, gaveUp.reason(), required));
             return;
         }
-        Violation.unless(
+        require(
                 command.attempts().stream().anyMatch(attempt -> isResultOf(command, attempt, result)),
-                Property.LINEARIZABILITY,
-                () -> "c1 reports a result for " + command.name() + ", but no reply to this command contained it: "
-                        + ResultText.of(result));
+                LINEARIZABILITY,
+                () -> Text.of("kv-spec.client-invents-result", name, ResultText.of(result)));
     }
 
     // ==== Progress ===================================================================================================
@@ -457,12 +440,10 @@ final class ClientJudge implements Observer {
         if (cluster.countConfigsSince(expectedSince) > 0) {
             expectedServer = Optional.empty();
         }
-        Violation.unless(
+        require(
                 expectedServer.isEmpty() || now <= expectedSince + IMMEDIATELY,
-                Property.RPC_BUDGET,
-                () -> "c1 must send its command to " + expectedServer.orElseThrow()
-                        + " immediately, because a server has named it as the leader. But it did not do this within "
-                        + IMMEDIATELY / MILLI + " ms");
+                RPC_BUDGET,
+                () -> Text.of("kv-spec.client-ignores-hint", expectedServer.orElseThrow(), IMMEDIATELY / MILLI));
         pendingCommand().ifPresent(command -> checkProgress(command, now));
     }
 
@@ -470,46 +451,35 @@ final class ClientJudge implements Observer {
         if (cluster.groupFor(command.command()).isEmpty()) {
             lastActivity = now; // the client waits for a configuration
         }
+        Text name = command.name();
         long age = now - currentSince;
-        Violation.unless(
+        require(
                 age <= deadline + DEADLINE_TOLERANCE,
-                Property.LIVENESS,
-                () -> "c1 must give up " + command.name() + ", because its deadline is " + deadline / MILLI
-                        + " ms. But there is no result " + age / MILLI + " ms after c1 could begin with this command");
+                LIVENESS,
+                () -> Text.of("kv-spec.client-misses-deadline", name, deadline / MILLI, age / MILLI));
         long idle = now - lastActivity;
-        Optional<Attempt> last = command.lastAttempt();
-        if (last.isEmpty()) {
-            Violation.unless(
-                    idle <= cluster.startDelayMicros(),
-                    Property.LIVENESS,
-                    () -> "c1 must send " + command.name()
-                            + ", because no other command is in progress. But it has sent nothing for "
-                            + idle / MILLI + " ms");
+        Attempt last = command.lastAttempt().orElse(null);
+        if (last == null) {
+            long limit = cluster.startDelayMicros();
+            require(idle <= limit, LIVENESS, () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI));
             return;
         }
-        last.get().reply().filter(reply -> isAnsweredInTime(last.get())).ifPresent(reply -> {
-            Reaction reaction = reactionTo(last.get(), reply);
-            Violation.unless(
+        Optional<ErrorCode> error = last.reply().map(KvReply::getError);
+        last.reply().filter(reply -> isAnsweredInTime(last)).ifPresent(reply -> {
+            Reaction reaction = reactionTo(last, reply);
+            require(
                     idle <= IMMEDIATELY || (reaction != Reaction.REPORT_RESULT && reaction != Reaction.GIVE_UP),
-                    Property.LIVENESS,
-                    () -> "c1 must report the result of " + command.name() + " immediately, because the reply of "
-                            + last.get().server() + " was " + reply.getError() + ". But it did not do this within "
-                            + IMMEDIATELY / MILLI + " ms");
+                    LIVENESS,
+                    () -> Text.of(
+                            "kv-spec.client-withholds-result", name, last.server(), error.get(), IMMEDIATELY / MILLI));
         });
-        boolean waitsForConfig = cluster.areConfigServersDown()
-                && last.get()
-                        .reply()
-                        .filter(reply -> reply.getError() == ErrorCode.WRONG_GROUP)
-                        .isPresent();
-        if (waitsForConfig) {
+        if (cluster.areConfigServersDown() && error.equals(Optional.of(ErrorCode.WRONG_GROUP))) {
             lastActivity = now; // waiting for the config servers does not count as idle time
             return;
         }
-        Violation.unless(
+        require(
                 idle <= 2 * attemptTimeout,
-                Property.LIVENESS,
-                () -> "c1 must try " + command.name()
-                        + " again, because it has no result yet. But it has sent nothing for " + idle / MILLI
-                        + " ms. attemptTimeout is " + attemptTimeout / MILLI + " ms");
+                LIVENESS,
+                () -> Text.of("kv-spec.client-does-not-retry", name, idle / MILLI, attemptTimeout / MILLI));
     }
 }

@@ -47,7 +47,6 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private static final String EXECUTE = "execute";
     private static final int[] GROUP_SIZES = {3, 3, 5, 2, 1};
 
-    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
     private static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
 
     /** Some runs use different timeouts, to catch clients that hard-code them. */
@@ -86,7 +85,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     static RandomSteps<?> random(
             List<ClientStepGenerator.Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
         return new RandomSteps<>(ClientStepGenerator.drawSteps(kinds, seed), () -> {
-            Simulation simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
+            Simulation simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
             boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
             return new ClientModelTest(
                     isUsual ? USUAL_OPTIONS : SHORT_TIMEOUT_OPTIONS, simulation, newCluster.apply(simulation));
@@ -114,17 +113,17 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         public void onSend(Message message) {
             if (!message.isReply()) {
                 requests.add(message);
-                record("c1 sends " + commandNameOf(message) + " to " + message.to() + ".");
+                record(Text.of("kv-spec.client-sends", commandNameOf(message), message.to()));
             }
         }
     }
 
-    private String commandNameOf(Message request) {
+    private Text commandNameOf(Message request) {
         return commands.stream()
                 .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
                 .findFirst()
                 .map(ClientCommand::name)
-                .orElse("a request");
+                .orElse(Text.of("kv-spec.a-request"));
     }
 
     /** Hosts the client under test and submits commands to it, sometimes from the previous command's callback. */
@@ -147,7 +146,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             judge.submitted(command);
             client.execute(command.command(), result -> {
                 command.complete(result, context.nowMicros());
-                record("c1 reports the result of " + command.name() + ": " + ResultText.of(result) + ".");
+                record(Text.of("kv-spec.client-reports", command.name(), ResultText.of(result)));
                 judge.completed(command, result);
                 completed.add(command);
                 if (followUps > 0) {
@@ -159,15 +158,17 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private ClientCommand newCommand(int followUps, long nowMicros) {
         List<Operation> operations = List.of(Operation.APPEND, Operation.GET, Operation.DELETE);
-        String number = Integer.toString(commands.size() + 1);
+        int number = commands.size() + 1;
         KvCommand command = KvCommand.newBuilder()
                 .setOperation(new Pick(commands.size()).from(operations))
                 .setKey(ByteString.copyFromUtf8("k" + number))
                 .build();
-        String name = "command " + number + " (" + command.getOperation() + ")";
-        ClientCommand created = new ClientCommand(name, command, followUps, nowMicros);
+        Text name = Text.of("kv-spec.numbered-command", number, command.getOperation());
+        ClientCommand created = new ClientCommand(name, command, nowMicros);
         commands.add(created);
-        record("c1 gets " + name + (followUps == 0 ? "." : ". Its result callback will submit another command."));
+        record(Text.sentences(
+                Text.of("kv-spec.client-gets", name),
+                followUps == 0 ? Text.EMPTY : Text.of("kv-spec.callback-submits")));
         return created;
     }
 
@@ -226,8 +227,12 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     }
 
     private void reply(Message request, KvReply reply) {
-        record(request.to() + " replies " + describe(reply) + " to " + commandNameOf(request) + ", which c1 sent "
-                + (simulation.nowMicros() - request.sentMicros()) / MILLI + " ms ago.");
+        record(Text.of(
+                "kv-spec.server-replies",
+                request.to(),
+                describe(reply),
+                commandNameOf(request),
+                (simulation.nowMicros() - request.sentMicros()) / MILLI));
         peer(request.to().text()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
         advanceAndCheck(2 * MILLI);
     }
@@ -239,12 +244,13 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                 .orElseThrow();
     }
 
-    private static String describe(KvReply reply) {
-        return reply.getError()
-                + (reply.getValue().isEmpty()
-                        ? ""
-                        : " with the value " + reply.getValue().toStringUtf8())
-                + (reply.getLeaderHint().isEmpty() ? "" : " with " + reply.getLeaderHint() + " as the leader");
+    private static Text describe(KvReply reply) {
+        if (!reply.getValue().isEmpty()) {
+            return Text.of("kv-spec.ok-with-value", reply.getValue().toStringUtf8());
+        }
+        return reply.getLeaderHint().isEmpty()
+                ? Text.verbatim(reply.getError())
+                : Text.of("kv-spec.error-with-hint", reply.getError(), reply.getLeaderHint());
     }
 
     private KvReply newReply(Message request, ClientStep.Reply step) {
@@ -298,10 +304,10 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     /** Ends all faults. All pending commands and one new command must complete. Then the client must stop sending. */
     private void recoverAndCheckLiveness() {
         if (cluster.areConfigServersDown()) {
-            record("The config servers have been down, and now run again.");
+            record(Text.of("kv-spec.config-servers-recover"));
         }
         cluster.recover();
-        record("From now on, the last server of each group is the leader, and all servers reply.");
+        record(Text.of("kv-spec.faults-end"));
         requests.clear();
         replyUntilDone();
         submit(0);
@@ -309,8 +315,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         ClientCommand last = commands.get(commands.size() - 1);
         if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {
             throw new Violation(
-                    Property.LIVENESS,
-                    "c1 gives up " + last.name() + " (" + gaveUp.reason() + "), although all servers reply");
+                    Property.LIVENESS, Text.of("kv-spec.client-gives-up-without-faults", last.name(), gaveUp.reason()));
         }
         advanceAndCheck(options.deadline().toNanos() / 1_000 + 100 * MILLI);
     }

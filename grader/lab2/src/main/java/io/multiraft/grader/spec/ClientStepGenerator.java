@@ -11,6 +11,7 @@ import io.multiraft.grader.spec.ClientStep.Wait;
 import io.multiraft.kv.rpc.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Draws the steps of a {@link ClientModelTest}. */
 final class ClientStepGenerator {
@@ -26,16 +27,8 @@ final class ClientStepGenerator {
     static final List<Kind> KINDS = List.of(
             Kind.EXECUTE, Kind.EXECUTE, Kind.REPLY, Kind.REPLY, Kind.REPLY, Kind.LATE_REPLY, Kind.WAIT, Kind.WAIT);
 
-    static final List<Kind> SHARD_CLIENT_KINDS = List.of(
-            Kind.EXECUTE,
-            Kind.EXECUTE,
-            Kind.REPLY,
-            Kind.REPLY,
-            Kind.REPLY,
-            Kind.LATE_REPLY,
-            Kind.WAIT,
-            Kind.WAIT,
-            Kind.CHANGE_CLUSTER);
+    static final List<Kind> SHARD_CLIENT_KINDS =
+            Stream.concat(KINDS.stream(), Stream.of(Kind.CHANGE_CLUSTER)).toList();
 
     private static final int MAX_STEPS = 25;
     private static final List<Long> WAIT_MILLIS = List.of(1L, 10L, 25L, 31L, 100L, 290L, 310L, 340L, 1_000L, 2_900L);

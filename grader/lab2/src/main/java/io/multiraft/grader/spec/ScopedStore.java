@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.StoreWrapper;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
@@ -41,10 +42,10 @@ final class ScopedStore extends StoreWrapper {
     /** Scopes that are easily confused: 1 is a decimal prefix of 10, and 1 and 257 have the same last byte. */
     static final List<Long> SCOPES = List.of(1L, 10L, 257L);
 
-    private final Consumer<String> onMistake;
+    private final Consumer<Text> onMistake;
 
     /** Wraps {@code store}; {@code onMistake} receives what the service has done wrong. */
-    ScopedStore(Application<KvCommand> store, Consumer<String> onMistake) {
+    ScopedStore(Application<KvCommand> store, Consumer<Text> onMistake) {
         super(store);
         this.onMistake = onMistake;
     }
@@ -68,13 +69,13 @@ final class ScopedStore extends StoreWrapper {
     }
 
     /** Says what a command of {@link #changeCommand} does. */
-    static String describe(KvCommand command) {
+    static Text describe(KvCommand command) {
         long scope = argument(command, 0);
         return switch (change(command)) {
-            case COPY_SESSIONS -> "copy the sessions of scope " + scope + " to scope " + argument(command, 1);
-            case DROP_SESSIONS -> "drop the sessions of scope " + scope;
-            case CLOSE -> "reject all commands in scope " + scope + " from now on";
-            case OPEN -> "accept commands in scope " + scope + " again";
+            case COPY_SESSIONS -> Text.of("kv-spec.copy-sessions", scope, argument(command, 1));
+            case DROP_SESSIONS -> Text.of("kv-spec.drop-sessions", scope);
+            case CLOSE -> Text.of("kv-spec.close-scope", scope);
+            case OPEN -> Text.of("kv-spec.open-scope", scope);
         };
     }
 
@@ -126,12 +127,11 @@ final class ScopedStore extends StoreWrapper {
         while (next.isPresent()) {
             ByteString key = next.get().key();
             if (ByteString.unsignedLexicographicalComparator().compare(key, start) < 0) {
-                onMistake.accept("returns a session whose key is lower than the start key of the scan");
+                onMistake.accept(Text.of("kv-spec.scan-begins-early"));
                 return;
             }
             if (!firstSession(scope, key, state).equals(next)) {
-                onMistake.accept("leaves out the session with the key " + FieldText.of(key)
-                        + " if the scan of the sessions begins at this key");
+                onMistake.accept(Text.of("kv-spec.scan-omits-start", FieldText.of(key)));
                 return;
             }
             state.mergeSession(target, next.get());

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The scripted servers in a {@link ClientModelTest}, and what the client under test knows about them. In lab 2, all
- * servers belong to a single group. In lab 4, the client must find the right group, see {@link ScriptedShardedCluster}.
+ * servers belong to a single group, which the default methods describe. In lab 4, the client must find the right group.
  */
 interface ScriptedCluster {
 
@@ -22,8 +22,8 @@ interface ScriptedCluster {
             this(Long.parseLong(name.substring("group ".length())), servers);
         }
 
-        String name() {
-            return gid == 0 ? "" : "group " + gid;
+        Text describe() {
+            return Text.of("kv-spec.group", gid, Text.list(servers));
         }
     }
 
@@ -40,48 +40,61 @@ interface ScriptedCluster {
     Group groupOf(String server);
 
     /** Whether the client may send {@code command} to {@code server} now. */
-    boolean permits(KvCommand command, String server);
+    default boolean permits(KvCommand command, String server) {
+        return true;
+    }
 
     /** Whether {@code group} must execute {@code command}. The client may not know this yet. */
-    boolean isResponsible(Group group, KvCommand command);
+    default boolean isResponsible(Group group, KvCommand command) {
+        return true;
+    }
 
     /**
      * The text that the client's reason for giving up {@code command} must contain; empty if any reason is permitted.
      * Only what the client has known since {@code micros} can be required.
      */
-    String requiredReason(KvCommand command, long micros);
+    default String requiredReason(KvCommand command, long micros) {
+        return "";
+    }
 
     /** How many newer configurations the client has received since {@code micros}. */
-    long countConfigsSince(long micros);
+    default long countConfigsSince(long micros) {
+        return 0;
+    }
 
     /** Whether the client uses configurations, but has had no query in progress since {@code micros}. */
-    boolean hasOmittedQuerySince(long micros);
+    default boolean hasOmittedQuerySince(long micros) {
+        return false;
+    }
 
     /** Whether the client may wait after the reply {@code WRONG_GROUP}, because it cannot get a newer configuration. */
-    boolean areConfigServersDown();
+    default boolean areConfigServersDown() {
+        return false;
+    }
 
     /** Whether the client must try another server after the reply {@code TIMEOUT}. */
-    boolean requiresNextServerAfterTimeout();
+    default boolean requiresNextServerAfterTimeout() {
+        return false;
+    }
 
     /** How long a client may take until it sends a new command for the first time. */
-    long startDelayMicros();
+    default long startDelayMicros() {
+        return 20_000;
+    }
 
     /**
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.
      */
-    Optional<?> change(ClientStep.ClusterChange change);
+    default Optional<?> change(ClientStep.ClusterChange change) {
+        return Optional.empty();
+    }
 
     /** Restarts the config servers and gives each bucket an owner, so that the client can complete each command. */
-    void recover();
+    default void recover() {}
 
     /** The servers of lab 2: one group, which each client knows. */
     record SingleGroup(KvClientFactory factory, List<Address> servers) implements ScriptedCluster {
-        private static final long START_DELAY = 20_000;
-
-        private Group group() {
-            return new Group(0, servers.stream().map(Address::text).toList());
-        }
 
         @Override
         public KvClient newClient(KvClientOptions options) {
@@ -90,60 +103,12 @@ interface ScriptedCluster {
 
         @Override
         public Optional<Group> groupFor(KvCommand command) {
-            return Optional.of(group());
+            return Optional.of(groupOf(servers.get(0).text()));
         }
 
         @Override
         public Group groupOf(String server) {
-            return group();
+            return new Group(0, servers.stream().map(Address::text).toList());
         }
-
-        @Override
-        public boolean permits(KvCommand command, String server) {
-            return true;
-        }
-
-        @Override
-        public boolean isResponsible(Group group, KvCommand command) {
-            return true;
-        }
-
-        @Override
-        public String requiredReason(KvCommand command, long micros) {
-            return "";
-        }
-
-        @Override
-        public long countConfigsSince(long micros) {
-            return 0;
-        }
-
-        @Override
-        public boolean hasOmittedQuerySince(long micros) {
-            return false;
-        }
-
-        @Override
-        public boolean areConfigServersDown() {
-            return false;
-        }
-
-        @Override
-        public boolean requiresNextServerAfterTimeout() {
-            return false;
-        }
-
-        @Override
-        public long startDelayMicros() {
-            return START_DELAY;
-        }
-
-        @Override
-        public Optional<Text> change(ClientStep.ClusterChange change) {
-            return Optional.empty();
-        }
-
-        @Override
-        public void recover() {}
     }
 }

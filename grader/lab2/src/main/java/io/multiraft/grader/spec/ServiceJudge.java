@@ -1,25 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.ServiceRequest.Completion;
 import io.multiraft.grader.spec.ServiceRequest.Method;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ServiceOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Compares the replicated service under test with {@link ServiceSpecification}: the outcomes of all requests, when they
@@ -87,11 +96,11 @@ final class ServiceJudge {
 
     /** Whether the service must complete the request now. */
     private boolean isDue(ServiceRequest request) {
-        return request.outcome().isEmpty() && (isDecided(request) || hasTimedOut(request));
+        return request.completion().isEmpty() && (isDecided(request) || hasTimedOut(request));
     }
 
     private boolean hasTimedOut(ServiceRequest request) {
-        return simulation.nowMicros() - request.sentMicros() > requestTimeout() + TIMEOUT_TOLERANCE;
+        return simulation.nowMicros() - request.arrival().micros() > requestTimeout() + TIMEOUT_TOLERANCE;
     }
 
     private long requestTimeout() {
@@ -101,7 +110,7 @@ final class ServiceJudge {
     /** Whether the service has everything that it needs to complete the request. */
     private static boolean isDecided(ServiceRequest request) {
         GroupMember member = request.member();
-        if (!request.wasSentToLeader() || request.wasRejected()) {
+        if (!request.arrival().atLeader() || request.wasRejected()) {
             return true; // 2A 3 and 4
         }
         if (request.entry().isPresent()) {
@@ -110,120 +119,124 @@ final class ServiceJudge {
         return request.method() == Method.READ && !member.hasPendingReadIndex(); // 2D 5
     }
 
-    /** Judges all new outcomes, and returns them in words. */
-    List<String> judgeOutcomes() {
-        List<String> outcomes = new ArrayList<>();
+    /** Judges all new outcomes, and describes them. */
+    List<Text> judgeOutcomes() {
+        List<Text> outcomes = new ArrayList<>();
         for (ServiceRequest request : requests) {
-            Violation.unless(!isDue(request), Property.LIVENESS, () -> describeOverdue(request));
-            if (request.outcome().isPresent() && !request.isJudged()) {
-                request.setJudged();
-                Outcome outcome = request.outcome().get();
-                judge(request, outcome);
-                outcomes.add("The outcome of " + request.text() + " is " + describe(request, outcome) + ".");
-            }
+            require(!isDue(request), LIVENESS, () -> describeOverdue(request));
+            request.completion().ifPresent(completion -> {
+                judge(request, completion);
+                outcomes.add(Text.of("kv-spec.outcome", request.text(), describe(request, completion.outcome())));
+            });
         }
-        requests.removeIf(ServiceRequest::isJudged);
+        requests.removeIf(request -> request.completion().isPresent());
         return outcomes;
     }
 
-    private String describeOverdue(ServiceRequest request) {
+    private Text describeOverdue(ServiceRequest request) {
         String member = request.member().address().text();
         if (!isDecided(request)) {
-            return member + " must complete " + request.text() + " with TimedOut, because "
-                    + (simulation.nowMicros() - request.sentMicros()) / MILLI
-                    + " ms have passed since it arrived, and requestTimeout is "
-                    + requestTimeout() / MILLI + " ms";
+            long age = simulation.nowMicros() - request.arrival().micros();
+            return Text.of("kv-spec.no-timeout", member, request.text(), age / MILLI, requestTimeout() / MILLI);
         }
-        String reason;
-        if (!request.wasSentToLeader()) {
-            reason = "it is not the leader";
+        Text reason = Text.of("kv-spec.due-read");
+        if (!request.arrival().atLeader()) {
+            reason = Text.of("kv-spec.due-not-leader");
         } else if (request.wasRejected()) {
-            reason = "Raft has rejected the command";
+            reason = Text.of("kv-spec.due-rejected");
         } else if (request.entry().isPresent()) {
-            reason = "index " + request.index() + ", at which Raft had accepted its command, is applied";
-        } else {
-            reason = "no call of Raft.readIndex is pending, and no read index remains to be applied";
+            reason = Text.of("kv-spec.due-applied", request.index());
         }
-        return member + " must complete " + request.text() + ", because " + reason + ". But " + REPLY_DELAY / MILLI
-                + " ms later there is still no outcome";
+        return Text.of("kv-spec.no-outcome", member, request.text(), reason, REPLY_DELAY / MILLI);
     }
 
-    private void judge(ServiceRequest request, Outcome outcome) {
+    private void judge(ServiceRequest request, Completion completion) {
+        Outcome outcome = completion.outcome();
         if (outcome instanceof Outcome.NotLeader notLeader) {
-            judgeNotLeader(request, notLeader);
+            judgeNotLeader(request, notLeader, completion.byLeader());
         } else if (outcome instanceof Outcome.TimedOut) {
-            long waited = request.completedMicros() - request.sentMicros();
-            Violation.unless(
+            long waited = completion.micros() - request.arrival().micros();
+            require(
                     waited >= requestTimeout() - MILLI,
-                    Property.LIVENESS,
-                    () -> "The outcome of " + request.text() + " is TimedOut after only " + waited / MILLI
-                            + " ms. requestTimeout is " + requestTimeout() / MILLI + " ms");
+                    LIVENESS,
+                    () -> Text.of("kv-spec.early-timeout", request.text(), waited / MILLI, requestTimeout() / MILLI));
         } else if (outcome instanceof Outcome.TooLarge tooLarge) {
             int limit = options.raft().maxCommandBytes();
             int size = request.command().command().getSerializedSize();
-            Violation.unless(
+            require(
                     size > limit && tooLarge.limitBytes() == limit,
-                    Property.SIZE_BUDGET,
-                    () -> "The outcome of " + request.text() + " is " + describe(request, outcome)
-                            + ", but the command has " + size + " bytes, and maxCommandBytes is " + limit);
+                    SIZE_BUDGET,
+                    () -> Text.of("kv-spec.wrong-too-large", request.text(), describe(request, outcome), size, limit));
         } else {
-            judgeResult(request, outcome);
+            judgeResult(request, outcome, completion.appliedIndex());
         }
     }
 
     /** 2A 2 and 3: only a server that is not the leader, or has lost its leadership, returns NotLeader. */
-    private static void judgeNotLeader(ServiceRequest request, Outcome.NotLeader outcome) {
+    private static void judgeNotLeader(ServiceRequest request, Outcome.NotLeader outcome, boolean isLeader) {
         String member = request.member().address().text();
-        Violation.unless(
-                !request.wasSentToLeader() || request.hasLostLeadership(),
-                Property.LIVENESS,
-                () -> "The outcome of " + request.text() + " is NotLeader, but " + member
-                        + " has been the leader since it received this request");
+        require(
+                !request.arrival().atLeader() || request.hasLostLeadership(),
+                LIVENESS,
+                () -> Text.of("kv-spec.leader-says-not-leader", request.text(), member));
         Optional<String> hint = outcome.leaderHint().map(Object::toString);
-        Optional<String> known = request.leaderHint().map(Object::toString);
-        Violation.unless(
-                !hint.equals(Optional.of(member)) || request.wasCompletedByLeader(),
-                Property.RPC_BUDGET,
-                () -> member + " completes " + request.text()
-                        + " with NotLeader and names itself as the leader, although it is not the leader");
-        Violation.unless(
-                request.wasSentToLeader() || known.isEmpty() || hint.equals(known),
-                Property.RPC_BUDGET,
-                () -> member + " knows that " + known.orElseThrow() + " is the leader, but completes " + request.text()
-                        + " with NotLeader and "
-                        + hint.map(name -> "names " + name).orElse("names no leader"));
+        Optional<String> known = request.arrival().leader().map(Object::toString);
+        require(
+                !hint.equals(Optional.of(member)) || isLeader,
+                RPC_BUDGET,
+                () -> Text.of("kv-spec.hint-names-itself", member, request.text()));
+        require(
+                request.arrival().atLeader() || known.isEmpty() || hint.equals(known),
+                RPC_BUDGET,
+                () -> hint.isPresent()
+                        ? Text.of("kv-spec.wrong-hint", member, known.get(), request.text(), hint.get())
+                        : Text.of("kv-spec.no-hint", member, known.get(), request.text()));
     }
 
-    private void judgeResult(ServiceRequest request, Outcome outcome) {
-        List<Outcome> permitted = permittedResults(request);
+    private void judgeResult(ServiceRequest request, Outcome outcome, long applied) {
+        List<Outcome> permitted = permittedResults(request, applied);
         if (permitted.stream().anyMatch(each -> isSame(request, each, outcome))) {
             return;
         }
-        String facts = "The outcome of " + request.text() + " is " + describe(request, outcome) + ", but "
-                + (permitted.isEmpty()
-                        ? (request.method() == Method.READ && request.entry().isEmpty()
-                                ? "the read must wait until index " + request.commitIndexWhenSent() + " is applied"
-                                : "no applied entry contained this command")
-                        : permitted.stream()
-                                .map(each -> describe(request, each))
-                                .distinct()
-                                .collect(Collectors.joining(" or ", "it must be ", "")))
-                + ". " + request.member().address() + " had applied " + entriesUpTo(request.appliedAtCompletion());
+        Text demand = Text.of("kv-spec.command-not-applied");
+        if (!permitted.isEmpty()) {
+            List<Text> outcomes = permitted.stream()
+                    .map(each -> describe(request, each))
+                    .distinct()
+                    .toList();
+            demand = Text.of("kv-spec.must-be", Text.join("text.join.or", outcomes));
+        } else if (request.method() == Method.READ && request.entry().isEmpty()) {
+            demand = Text.of("kv-spec.read-too-early", request.arrival().commitIndex());
+        }
+        Address server = request.member().address();
+        Text actual = describe(request, outcome);
+        String change = lastScopeChange(request.member());
+        Text facts =
+                Text.of("kv-spec.wrong-outcome", request.text(), actual, demand, server, entriesUpTo(applied), change);
         throw hasDuplicates
-                ? new Violation(Property.EXACTLY_ONCE, Property.LINEARIZABILITY, facts)
-                : new Violation(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, facts);
+                ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, facts)
+                : new Violation(LINEARIZABILITY, EXACTLY_ONCE, facts);
     }
 
-    private static String entriesUpTo(long index) {
-        return index == 0 ? "no entry" : "the entries up to index " + index;
+    /** For the choice of a hint: the last change of a scope that the member has applied. */
+    private static String lastScopeChange(GroupMember member) {
+        return member.group().committed().stream()
+                .limit(member.appliedIndex())
+                .flatMap(entry -> entry.command().map(LoggedCommand::command).stream())
+                .filter(ScopedStore::changesScope)
+                .map(command -> ScopedStore.change(command).name())
+                .reduce("NONE", (earlier, later) -> later);
+    }
+
+    private static Text entriesUpTo(long index) {
+        return index == 0 ? Text.of("kv-spec.no-entry") : Text.of("kv-spec.entries-up-to", index);
     }
 
     /** All results that are correct, depending on what the member had applied when the request completed. */
-    private List<Outcome> permittedResults(ServiceRequest request) {
+    private List<Outcome> permittedResults(ServiceRequest request, long applied) {
         GroupMember member = request.member();
         ScriptedRaftGroup group = member.group();
         LoggedCommand command = request.command();
-        long applied = request.appliedAtCompletion();
         List<Outcome> permitted = new ArrayList<>();
         boolean isApplied = request.entry().isPresent()
                 && request.index() <= applied
@@ -239,7 +252,7 @@ final class ServiceJudge {
         }
         // 2D 5 and 7: a read returns a state that contains everything that was committed when it arrived
         boolean isRead = request.method() == Method.READ && request.entry().isEmpty();
-        for (long index = request.commitIndexWhenSent(); isRead && index <= applied; index++) {
+        for (long index = request.arrival().commitIndex(); isRead && index <= applied; index++) {
             permitted.add(specification.read(group.state(index), command.command()));
         }
         return permitted;
@@ -261,96 +274,98 @@ final class ServiceJudge {
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(Property.PROTOCOL, "The store's reply is not an encoded KvReply: " + reply);
+            throw new Violation(PROTOCOL, Text.of("kv-spec.reply-not-encoded", reply));
         }
     }
 
-    private static String describe(ServiceRequest request, Outcome outcome) {
+    private static Text describe(ServiceRequest request, Outcome outcome) {
         if (outcome instanceof Outcome.NotLeader notLeader) {
-            return "NotLeader"
-                    + notLeader
-                            .leaderHint()
-                            .map(hint -> " with " + hint + " as the leader")
-                            .orElse(" without the leader's address");
+            return notLeader
+                    .leaderHint()
+                    .map(hint -> Text.of("kv-spec.error-with-hint", "NotLeader", hint))
+                    .orElse(Text.of("kv-spec.not-leader-without-hint"));
         }
         if (outcome instanceof Outcome.TooLarge tooLarge) {
-            return "TooLarge with the limit " + tooLarge.limitBytes();
+            return Text.of("kv-spec.too-large", tooLarge.limitBytes());
         }
         if (!(outcome instanceof Outcome.Replied replied)) {
-            return outcome.getClass().getSimpleName();
+            return Text.verbatim(outcome.getClass().getSimpleName());
         }
         KvReply reply = reply(request, replied);
-        boolean hasValue =
-                request.command().command().getOperation() == Operation.GET && reply.getError() == ErrorCode.OK;
-        if (hasValue) {
-            return "the value " + FieldText.of(reply.getValue());
+        if (request.command().command().getOperation() == Operation.GET && reply.getError() == ErrorCode.OK) {
+            return describeValue(reply);
         }
-        return reply.getError() + (reply.getLimitBytes() == 0 ? "" : " with the limit " + reply.getLimitBytes());
+        return reply.getLimitBytes() == 0
+                ? Text.verbatim(reply.getError())
+                : Text.of("kv-spec.error-with-limit", reply.getError(), reply.getLimitBytes());
     }
 
     // ==== Members ====================================================================================================
 
     /** Compares the data of a member with the specification, in a {@code situation} such as "has restarted". */
-    void inspect(ServiceNode node, GroupMember member, String situation, Property property) {
+    void inspect(ServiceNode node, GroupMember member, Text situation, Property property) {
+        Address server = member.address();
+        Text applied = entriesUpTo(member.appliedIndex());
         ServiceState expected = member.group().state(member.appliedIndex());
         for (KvCommand get : inspections) {
             KvReply actual = ServiceSpecification.relevantFields(Operation.GET, decode(node.inspect(get)));
-            KvReply correct = ServiceSpecification.relevantFields(
-                    Operation.GET, decode(((Outcome.Replied) specification.read(expected, get)).reply()));
-            Violation.unless(
-                    actual.equals(correct),
-                    property,
-                    property == Property.EXACTLY_ONCE ? Property.LINEARIZABILITY : Property.EXACTLY_ONCE,
-                    () -> member.address() + " " + situation + ", and has applied " + entriesUpTo(member.appliedIndex())
-                            + ". Then the key " + FieldText.of(get.getKey()) + " must have "
-                            + describeValue(correct) + ", but a Get finds " + describeValue(actual));
+            KvReply correct = decode(((Outcome.Replied) specification.read(expected, get)).reply());
+            require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
+                String key = FieldText.of(get.getKey());
+                return Text.of(
+                        "kv-spec.wrong-state",
+                        server,
+                        situation,
+                        applied,
+                        key,
+                        describeValue(correct),
+                        describeValue(actual));
+            });
         }
-        Violation.unless(
-                node.mistakes().isEmpty(),
-                property,
-                () -> member.address() + " " + situation + ". It "
-                        + node.mistakes().get(0));
-        if (hasDuplicates) {
-            inspectSessions(node, member, expected);
+        if (!node.mistakes().isEmpty()) {
+            Text context = Text.of("kv-spec.situation", server, situation);
+            throw new Violation(
+                    property, Text.sentences(context, node.mistakes().get(0)));
         }
-    }
-
-    /** 2B 8 to 11: each scope contains one session for each client that has executed a command there. */
-    private void inspectSessions(ServiceNode node, GroupMember member, ServiceState expected) {
-        for (long scope : specification.scopes()) {
+        // 2B 8 to 11: each scope contains one session for each client that has executed a command there
+        for (long scope : hasDuplicates ? specification.scopes() : List.<Long>of()) {
             long correct = expected.sessions().keySet().stream()
                     .filter(key -> key.scope() == scope)
                     .count();
             long actual = node.countSessions(scope);
-            Violation.unless(
+            require(
                     actual == correct,
-                    Property.EXACTLY_ONCE,
-                    () -> member.address() + " has applied " + entriesUpTo(member.appliedIndex()) + ". Then scope "
-                            + scope + " must have " + Quantity.of(correct, "client session") + ", but a scan returns "
-                            + actual);
+                    EXACTLY_ONCE,
+                    () -> Text.of(
+                            "kv-spec.wrong-session-count",
+                            server,
+                            applied,
+                            scope,
+                            correct,
+                            actual,
+                            lastScopeChange(member)));
         }
     }
 
-    private static String describeValue(KvReply reply) {
+    private static Text describeValue(KvReply reply) {
         return reply.getError() == ErrorCode.OK
-                ? "the value " + FieldText.of(reply.getValue())
-                : "no value (" + reply.getError() + ")";
+                ? Text.of("kv-spec.value", FieldText.of(reply.getValue()))
+                : Text.of("kv-spec.no-value", reply.getError());
     }
 
     /** 2C 3 and 4: each server compacts its log, but not more often than necessary. */
     void checkCompaction(GroupMember member) {
         long limit = options.compactAfterBytes();
-        Violation.unless(
-                member.bytesSinceCompaction() <= MAX_LOG_RATIO * limit,
-                Property.SIZE_BUDGET,
-                () -> member.address() + " has applied " + member.bytesSinceCompaction()
-                        + " bytes of commands that are still in its log. The limit is " + MAX_LOG_RATIO * limit
-                        + " bytes, " + MAX_LOG_RATIO + " times compactAfterBytes");
-        Violation.unless(
-                member.compactions() <= 2 + 4 * member.bytesSinceStart() / limit,
-                Property.RPC_BUDGET,
-                () -> member.address() + " has compacted its log " + member.compactions()
-                        + " times since its start, but has applied only " + member.bytesSinceStart()
-                        + " bytes of entries. compactAfterBytes is " + limit);
+        long kept = member.bytesSinceCompaction();
+        long applied = member.bytesSinceStart();
+        require(
+                kept <= MAX_LOG_RATIO * limit,
+                SIZE_BUDGET,
+                () -> Text.of(
+                        "kv-spec.log-not-compacted", member.address(), kept, MAX_LOG_RATIO * limit, MAX_LOG_RATIO));
+        require(
+                member.compactions() <= 2 + 4 * applied / limit,
+                RPC_BUDGET,
+                () -> Text.of("kv-spec.compacted-too-often", member.address(), member.compactions(), applied, limit));
     }
 }

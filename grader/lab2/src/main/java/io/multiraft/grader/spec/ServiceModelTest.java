@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.Property.DETERMINISM;
+import static io.multiraft.grader.check.Property.DURABILITY;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.load.Implementations;
@@ -17,6 +23,8 @@ import io.multiraft.grader.spec.ScopedStore.Change;
 import io.multiraft.grader.spec.ServiceRequest.Method;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.spec.ServiceStepGenerator.Kind;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -51,7 +59,6 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private static final int SMALL_LOG_BYTES = 20;
 
     static final KvLimits LIMITS = new KvLimits(4, 24);
-    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
     /** After this time, relaxed writes are on disk. */
     private static final long FLUSH_TIME = 15 * MILLI;
@@ -98,7 +105,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private ServiceModelTest(ServiceTestProfile profile, Implementations implementations, long seed) {
         this.profile = profile;
         this.implementations = implementations;
-        this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
+        this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53455256);
         boolean isAlone = random.chancePermille(200);
         RaftOptions raft = RaftOptions.DEFAULT;
@@ -160,7 +167,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 : Stream.of(1, 2, 3).map(RaftHarness::address).toList();
         return report -> {
             Application<KvCommand> store = implementations.kvStore().create(LIMITS);
-            List<String> mistakes = new ArrayList<>();
+            List<Text> mistakes = new ArrayList<>();
             Application<KvCommand> application = profile.hasScopes()
                     ? new ScopedStore(store, mistakes::add)
                     : new CachingStore(store, mistakes::add);
@@ -233,25 +240,19 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void judgeAll() {
         judge.judgeOutcomes().forEach(this::recordResult);
-        for (GroupMember member : members) {
-            if (profile.hasSnapshots()) {
-                judge.checkCompaction(member);
-            }
+        if (profile.hasSnapshots()) {
+            members.forEach(judge::checkCompaction);
         }
     }
 
-    private void inspect(GroupMember member, String situation, Property property) {
+    private void inspect(GroupMember member, Text situation, Property property) {
         judge.inspect(nodes.get(member), member, situation, property);
     }
 
     // ---- requests ---------------------------------------------------------------------------------------------------
 
     private static KvCommand command(Operation operation, ByteString key, String value) {
-        return KvCommand.newBuilder()
-                .setOperation(operation)
-                .setKey(key)
-                .setValue(ByteString.copyFromUtf8(value))
-                .build();
+        return KvCommands.command(operation, key, ByteString.copyFromUtf8(value));
     }
 
     private KvCommand writeCommand(ServiceStep.Write write) {
@@ -280,68 +281,61 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 ? read(client, keys.get(0))
                 : request(client, command(Operation.APPEND, keys.get(0), "v" + ++valueCount), previous.followUps() - 1);
         judge.watch(next);
-        record("As soon as the client has the outcome of " + previous.text() + ", it sends " + next.text() + " to "
-                + previous.member().address() + ".");
+        Address server = previous.member().address();
+        record(Text.of("kv-spec.follow-up", previous.text(), next.text(), server));
         return next;
     }
 
     private ServiceRequest request(Client client, KvCommand command, int followUps) {
-        ServiceRequest request = new ServiceRequest(
-                Method.SUBMIT,
-                new LoggedCommand(client.id, client.lastSequence, command),
-                "command " + client.lastSequence + " of client " + client.id + " (" + describe(command) + ")",
-                followUps);
+        ServiceRequest request = numbered(Method.SUBMIT, client, command, followUps);
         client.sent.add(request);
         return request;
     }
 
-    private static String describe(KvCommand command) {
+    private static ServiceRequest numbered(Method method, Client client, KvCommand command, int followUps) {
+        Text text = Text.of("kv-spec.command-of-client", client.lastSequence, client.id, describe(command));
+        return new ServiceRequest(method, new LoggedCommand(client.id, client.lastSequence, command), text, followUps);
+    }
+
+    private static Text describe(KvCommand command) {
         if (ScopedStore.changesScope(command)) {
             return ScopedStore.describe(command);
         }
-        return command.getOperation() + " " + FieldText.of(command.getKey())
-                + (command.getValue().isEmpty() ? "" : " " + FieldText.of(command.getValue()));
+        String value = command.getValue().isEmpty() ? "" : " " + FieldText.of(command.getValue());
+        return Text.of("kv-spec.command", command.getOperation(), FieldText.of(command.getKey()), value);
     }
 
     /** Sends an earlier command of the client again: the last one if {@code back} is 0, the one before it if 1. */
     private void repeat(GroupMember member, Client client, int back) {
         if (client.sent.size() > back) {
             ServiceRequest earlier = client.sent.get(client.sent.size() - 1 - back);
-            send(member, new ServiceRequest(Method.SUBMIT, earlier.command(), "a copy of " + earlier.text(), 0));
+            Text copy = Text.of("kv-spec.copy-of", earlier.text());
+            send(member, new ServiceRequest(Method.SUBMIT, earlier.command(), copy, 0));
         }
     }
 
     private static ServiceRequest internalCommand(KvCommand command) {
-        return new ServiceRequest(
-                Method.PROPOSE,
-                new LoggedCommand(0, 0, command),
-                "a command that does not come from a client (" + describe(command) + ")",
-                0);
+        Text text = Text.of("kv-spec.internal-command", describe(command));
+        return new ServiceRequest(Method.PROPOSE, new LoggedCommand(0, 0, command), text, 0);
     }
 
     private static ServiceRequest read(Client client, ByteString key) {
         client.lastSequence++;
-        KvCommand get = command(Operation.GET, key, "");
-        return new ServiceRequest(
-                Method.READ,
-                new LoggedCommand(client.id, client.lastSequence, get),
-                "command " + client.lastSequence + " of client " + client.id + " (" + describe(get) + ")",
-                0);
+        return numbered(Method.READ, client, KvCommands.command(Operation.GET, key, ByteString.EMPTY), 0);
     }
 
     private void send(GroupMember member, ServiceRequest request) {
-        record(member.address() + " receives " + request.text() + ".");
+        record(Text.of("kv-spec.receives", member.address(), request.text()));
         act(member, () -> {
             judge.watch(request); // first, so that its outcome is reported before those of its follow-ups
             nodes.get(member).send(request);
         });
-        Violation.unless(
+        require(
                 !profile.forbidsReadsInLog()
                         || request.method() != Method.READ
                         || request.entry().isEmpty(),
-                Property.SIZE_BUDGET,
-                () -> member.address() + " proposes a log entry for " + request.text()
-                        + ", but reads must not write to the log");
+                SIZE_BUDGET,
+                () -> Text.of("kv-spec.read-proposed", member.address(), request.text()));
     }
 
     private void waitFor(long millis) {
@@ -352,7 +346,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ---- the group --------------------------------------------------------------------------------------------------
 
     private void elect(GroupMember member) {
-        record(member.address() + " becomes the leader of term " + (group.term() + 1) + ".");
+        record(Text.of("kv-spec.becomes-leader", member.address(), group.term() + 1));
         act(member, member::becomeLeader);
     }
 
@@ -364,44 +358,46 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void electOtherMember() {
         group.electOtherMember();
-        record("n3 becomes the leader of term " + group.term() + " and commits a no-op.");
+        record(Text.of("kv-spec.other-becomes-leader", group.term()));
     }
 
     private void commit(int entriesToCommit, int entriesToApply) {
         latestLeader().ifPresent(leader -> {
             long before = group.committedIndex();
-            Consumer<String> sentence = recordPreliminary(leader.address() + " commits and applies entries.");
+            Consumer<Text> sentence = recordPreliminary(Text.of("kv-spec.commits", leader.address()));
             act(leader, () -> {
                 leader.commit(entriesToCommit, entriesToApply);
-                sentence.accept(leader.address() + " has committed " + range(before, group.committedIndex())
-                        + " and has applied all entries up to index " + leader.appliedIndex() + ".");
+                Text entries = range(before, group.committedIndex());
+                sentence.accept(Text.of("kv-spec.has-committed", leader.address(), entries, leader.appliedIndex()));
             });
-            inspect(leader, "is the leader", defaultProperty());
+            inspect(leader, Text.of("kv-spec.is-leader"), defaultProperty());
         });
     }
 
-    private static String range(long before, long last) {
+    private static Text range(long before, long last) {
         if (last == before) {
-            return "no other entry";
+            return Text.of("kv-spec.no-other-entry");
         }
-        return last == before + 1 ? "entry " + last : "the entries " + (before + 1) + " to " + last;
+        return last == before + 1 ? Text.of("kv-spec.entry", last) : Text.of("kv-spec.entries", before + 1, last);
     }
 
     private Property defaultProperty() {
-        return profile.hasDuplicates() ? Property.EXACTLY_ONCE : Property.LINEARIZABILITY;
+        return profile.hasDuplicates() ? EXACTLY_ONCE : LINEARIZABILITY;
     }
 
     private void apply(GroupMember member, int entries) {
         if (group.leader().isEmpty()) {
             electOtherMember();
         }
-        Consumer<String> sentence = recordPreliminary(member.address() + " applies the committed entries.");
+        Consumer<Text> sentence = recordPreliminary(Text.of("kv-spec.applies", member.address()));
         act(member, () -> {
             member.receiveEntries(entries);
-            sentence.accept((member.isLeader() ? "The leader " : "") + member.address()
-                    + " has applied all entries up to index " + member.appliedIndex() + ".");
+            sentence.accept(
+                    member.isLeader()
+                            ? Text.of("kv-spec.leader-has-applied", member.address(), member.appliedIndex())
+                            : Text.of("kv-spec.has-applied", member.address(), member.appliedIndex()));
         });
-        inspect(member, "has the same log as the leader", defaultProperty());
+        inspect(member, Text.of("kv-spec.has-leaders-log"), defaultProperty());
     }
 
     private void depose(GroupMember member) {
@@ -409,14 +405,14 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             if (member.isLatestLeader()) {
                 group.beginTerm(Optional.empty());
             }
-            record(member.address() + " learns that term " + group.term() + " has begun, and is a follower.");
+            record(Text.of("kv-spec.is-deposed", member.address(), group.term()));
             act(member, () -> member.follow(Optional.empty()));
         }
     }
 
     private void confirmReads() {
         latestLeader().ifPresent(leader -> {
-            record(leader.address() + " confirms its leadership for all reads.");
+            record(Text.of("kv-spec.confirms-reads", leader.address()));
             act(leader, leader::confirmReads);
         });
     }
@@ -437,18 +433,15 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         member.crash();
         simulation.powerOn(node);
         simulation.runUntil(simulation.nowMicros() + MILLI);
-        record(member.address() + " crashes and restarts. Its state contains all entries up to index "
-                + member.appliedIndex() + ".");
-        Violation.unless(
+        record(Text.of("kv-spec.restarts", member.address(), member.appliedIndex()));
+        require(
                 member.appliedIndex() <= applied && (!isFlushed || member.appliedIndex() == applied),
-                Property.EXACTLY_ONCE,
-                Property.DURABILITY,
-                () -> member.address() + " had applied all entries up to index " + applied
-                        + (isFlushed
-                                ? ", and all its writes were on disk. After a restart it must continue there"
-                                : ". After a restart it must continue there or earlier")
-                        + ", but appliedIndex returns " + member.appliedIndex());
-        inspect(member, "has restarted", Property.EXACTLY_ONCE);
+                EXACTLY_ONCE,
+                DURABILITY,
+                () -> isFlushed
+                        ? Text.of("kv-spec.applied-index-lost", member.address(), applied, member.appliedIndex())
+                        : Text.of("kv-spec.applied-index-too-high", member.address(), applied, member.appliedIndex()));
+        inspect(member, Text.of("kv-spec.has-restarted"), EXACTLY_ONCE);
         if (members.size() == 1) {
             elect(member);
             commit(100, 100);
@@ -467,34 +460,35 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             act(source, () -> earlierSnapshots.put(source, source.takeSnapshot()));
         }
         TransferredSnapshot snapshot = earlierSnapshots.get(source);
-        Violation.unless(
-                snapshot.lastIncludedIndex() == snapshot.appliedIndex(),
-                Property.DETERMINISM,
-                Property.EXACTLY_ONCE,
-                () -> source.address() + " has applied all entries up to index " + snapshot.appliedIndex()
-                        + ", but says that its snapshot contains those up to index " + snapshot.lastIncludedIndex());
-        if (snapshot.lastIncludedIndex() <= member.appliedIndex() || member.isLatestLeader()) {
+        long index = snapshot.lastIncludedIndex();
+        require(
+                index == snapshot.appliedIndex(),
+                DETERMINISM,
+                EXACTLY_ONCE,
+                () -> Text.of("kv-spec.wrong-snapshot-index", source.address(), snapshot.appliedIndex(), index));
+        if (index <= member.appliedIndex() || member.isLatestLeader()) {
             return;
         }
         if (group.leader().isEmpty()) {
             electOtherMember();
         }
-        record(member.address() + " installs a snapshot of " + source.address() + ", which contains all entries up to"
-                + " index " + snapshot.lastIncludedIndex() + ".");
+        record(Text.of("kv-spec.installs", member.address(), source.address(), index));
         long[] reportedIndex = {0};
         act(member, () -> {
             member.install(snapshot);
             reportedIndex[0] = member.appliedIndexOfStateMachine();
         });
-        Violation.unless(
-                reportedIndex[0] == snapshot.lastIncludedIndex(),
-                Property.DETERMINISM,
-                Property.EXACTLY_ONCE,
-                () -> member.address() + " has installed a snapshot of " + source.address() + " up to index "
-                        + snapshot.lastIncludedIndex() + ", but its appliedIndex returns " + reportedIndex[0]
-                        + ". Either " + source.address() + " has not saved this index in its state, or "
-                        + member.address() + " has not loaded it");
-        inspect(member, "has installed a snapshot", Property.DETERMINISM);
+        require(
+                reportedIndex[0] == index,
+                DETERMINISM,
+                EXACTLY_ONCE,
+                () -> Text.of(
+                        "kv-spec.wrong-index-after-install",
+                        member.address(),
+                        source.address(),
+                        index,
+                        reportedIndex[0]));
+        inspect(member, Text.of("kv-spec.has-installed"), DETERMINISM);
     }
 
     // ==== After the last step ========================================================================================

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ReadOnlyState;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
@@ -31,7 +32,7 @@ final class ServiceNode implements Node {
     private final Application<KvCommand> application;
 
     /** The mistakes that the service has made in its use of the application. */
-    private final List<String> mistakes;
+    private final List<Text> mistakes;
 
     /** Given a completed request, returns the next request, which the caller sends from within the callback. */
     private final Function<ServiceRequest, ServiceRequest> followUp;
@@ -45,7 +46,7 @@ final class ServiceNode implements Node {
             GroupMember member,
             ReplicatedService service,
             Application<KvCommand> application,
-            List<String> mistakes,
+            List<Text> mistakes,
             Function<ServiceRequest, ServiceRequest> followUp,
             LongSupplier clock) {
         this.member = member;
@@ -92,7 +93,7 @@ final class ServiceNode implements Node {
     }
 
     /** The mistakes that the service has made in its use of the application; empty if there are none. */
-    List<String> mistakes() {
+    List<Text> mistakes() {
         return mistakes;
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.service.Outcome;
 import java.util.Optional;
@@ -17,32 +18,35 @@ final class ServiceRequest {
         READ
     }
 
+    /**
+     * The situation in which a member received the request.
+     *
+     * @param commitIndex the number of entries that the group had committed
+     * @param leader the leader that the member knew
+     */
+    record Arrival(long micros, long commitIndex, boolean atLeader, Optional<Address> leader, long leadershipsLost) {}
+
+    /** The outcome, and the member's situation then. It may have been the leader of a later term than at arrival. */
+    record Completion(Outcome outcome, long micros, long appliedIndex, boolean byLeader) {}
+
     private final Method method;
     private final LoggedCommand command;
-    private final String text;
+    private final Text text;
 
     /** How many more requests the caller sends, each in the callback of the previous one. */
     private final int followUps;
 
     private GroupMember member;
-    private long sentMicros;
-    private long commitIndexWhenSent;
-    private boolean wasSentToLeader;
-    private Optional<Address> leaderHint = Optional.empty();
-    private long leadershipsLostBefore;
+    private Arrival arrival;
 
     private Optional<GroupEntry> entry = Optional.empty();
     private long index;
     private boolean wasRejected;
     private boolean isReplaced;
 
-    private Optional<Outcome> outcome = Optional.empty();
-    private long completedMicros;
-    private long appliedAtCompletion;
-    private boolean wasCompletedByLeader;
-    private boolean isJudged;
+    private Optional<Completion> completion = Optional.empty();
 
-    ServiceRequest(Method method, LoggedCommand command, String text, int followUps) {
+    ServiceRequest(Method method, LoggedCommand command, Text text, int followUps) {
         this.method = method;
         this.command = command;
         this.text = text;
@@ -52,11 +56,9 @@ final class ServiceRequest {
     /** Records that the caller passes the request to the service of {@code receiver} now. */
     void recordSent(GroupMember receiver, long nowMicros) {
         member = receiver;
-        sentMicros = nowMicros;
-        commitIndexWhenSent = receiver.group().committedIndex();
-        wasSentToLeader = receiver.isLeader();
-        leaderHint = receiver.status().leader();
-        leadershipsLostBefore = receiver.leadershipsLost();
+        long committed = member.group().committedIndex();
+        Optional<Address> leader = member.status().leader();
+        arrival = new Arrival(nowMicros, committed, member.isLeader(), leader, member.leadershipsLost());
     }
 
     /** Records that Raft has accepted the request's command at {@code newIndex}. */
@@ -80,15 +82,12 @@ final class ServiceRequest {
      *
      * @throws IllegalStateException if there is one already
      */
-    void complete(Outcome newOutcome, long nowMicros) {
-        if (outcome.isPresent()) {
-            throw CallbackFailure.of("a request can have only one outcome. The request \"" + text
-                    + "\" had the outcome " + outcome.get() + ", and now " + newOutcome);
+    void complete(Outcome outcome, long nowMicros) {
+        if (completion.isPresent()) {
+            Outcome first = completion.get().outcome();
+            throw CallbackFailure.of(Text.of("kv-spec.second-outcome", text, first, outcome));
         }
-        outcome = Optional.of(newOutcome);
-        completedMicros = nowMicros;
-        appliedAtCompletion = member.appliedIndex();
-        wasCompletedByLeader = member.isLeader();
+        completion = Optional.of(new Completion(outcome, nowMicros, member.appliedIndex(), member.isLeader()));
     }
 
     Method method() {
@@ -99,7 +98,7 @@ final class ServiceRequest {
         return command;
     }
 
-    String text() {
+    Text text() {
         return text;
     }
 
@@ -111,27 +110,13 @@ final class ServiceRequest {
         return member;
     }
 
-    long sentMicros() {
-        return sentMicros;
-    }
-
-    /** Number of entries that were committed when the request was sent. */
-    long commitIndexWhenSent() {
-        return commitIndexWhenSent;
-    }
-
-    boolean wasSentToLeader() {
-        return wasSentToLeader;
-    }
-
-    /** The leader that the member knew when it received the request. */
-    Optional<Address> leaderHint() {
-        return leaderHint;
+    Arrival arrival() {
+        return arrival;
     }
 
     /** Whether the member has lost its leadership since it received the request. */
     boolean hasLostLeadership() {
-        return member.leadershipsLost() > leadershipsLostBefore;
+        return member.leadershipsLost() > arrival.leadershipsLost();
     }
 
     /** The log entry that the member has proposed for this request. */
@@ -152,29 +137,7 @@ final class ServiceRequest {
         return isReplaced;
     }
 
-    Optional<Outcome> outcome() {
-        return outcome;
-    }
-
-    long completedMicros() {
-        return completedMicros;
-    }
-
-    /** How many entries the member had applied when the request completed. */
-    long appliedAtCompletion() {
-        return appliedAtCompletion;
-    }
-
-    /** Whether the member was the leader when the request completed, possibly of a later term than at its arrival. */
-    boolean wasCompletedByLeader() {
-        return wasCompletedByLeader;
-    }
-
-    boolean isJudged() {
-        return isJudged;
-    }
-
-    void setJudged() {
-        isJudged = true;
+    Optional<Completion> completion() {
+        return completion;
     }
 }

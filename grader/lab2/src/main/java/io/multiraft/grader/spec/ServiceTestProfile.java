@@ -1,8 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.APPLY;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.CHANGE_SCOPE;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.COMMAND;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.COMMIT;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.CONFIRM_READS;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.DEPOSE;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.DUPLICATE;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.ELECT;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.INSTALL_SNAPSHOT;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.INTERNAL_COMMAND;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.OLDER_COMMAND;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.READ;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.RESTART;
+import static io.multiraft.grader.spec.ServiceStepGenerator.Kind.WAIT;
+
 import io.multiraft.grader.spec.ServiceStepGenerator.Kind;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What can happen in the model-based tests of the replicated store, for each step of lab 2. A kind of step that is
@@ -11,79 +27,39 @@ import java.util.List;
 public enum ServiceTestProfile {
     /** Step 2A: each command is sent once, and no member restarts. */
     OPERATIONS(
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.READ,
-            Kind.CONFIRM_READS,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.APPLY,
-            Kind.ELECT,
-            Kind.DEPOSE,
-            Kind.WAIT),
+            List.of(COMMAND, COMMAND, COMMAND, READ, CONFIRM_READS),
+            List.of(COMMIT, COMMIT, APPLY, ELECT, DEPOSE, WAIT)),
 
     /** Step 2B: also duplicates, commands of the service itself, and session scopes. */
     SESSIONS(
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.DUPLICATE,
-            Kind.DUPLICATE,
-            Kind.DUPLICATE,
-            Kind.OLDER_COMMAND,
-            Kind.INTERNAL_COMMAND,
-            Kind.CHANGE_SCOPE,
-            Kind.CHANGE_SCOPE,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.APPLY,
-            Kind.ELECT,
-            Kind.WAIT),
+            List.of(
+                    COMMAND,
+                    COMMAND,
+                    COMMAND,
+                    DUPLICATE,
+                    DUPLICATE,
+                    DUPLICATE,
+                    OLDER_COMMAND,
+                    INTERNAL_COMMAND,
+                    CHANGE_SCOPE,
+                    CHANGE_SCOPE),
+            List.of(COMMIT, COMMIT, COMMIT, APPLY, ELECT, WAIT)),
 
     /** Step 2C: also restarts, compaction and snapshots, but only one session scope. */
     SNAPSHOTS(
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.DUPLICATE,
-            Kind.DUPLICATE,
-            Kind.INTERNAL_COMMAND,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.APPLY,
-            Kind.ELECT,
-            Kind.RESTART,
-            Kind.RESTART,
-            Kind.INSTALL_SNAPSHOT,
-            Kind.INSTALL_SNAPSHOT,
-            Kind.WAIT),
+            List.of(COMMAND, COMMAND, COMMAND, DUPLICATE, DUPLICATE, INTERNAL_COMMAND),
+            List.of(COMMIT, COMMIT, COMMIT, APPLY, ELECT, RESTART, RESTART, INSTALL_SNAPSHOT, INSTALL_SNAPSHOT, WAIT)),
 
     /** Step 2D: reads that write nothing to the log, but no duplicates and no restarts. */
     READS(
-            Kind.COMMAND,
-            Kind.COMMAND,
-            Kind.READ,
-            Kind.READ,
-            Kind.READ,
-            Kind.CONFIRM_READS,
-            Kind.CONFIRM_READS,
-            Kind.COMMIT,
-            Kind.COMMIT,
-            Kind.APPLY,
-            Kind.APPLY,
-            Kind.ELECT,
-            Kind.DEPOSE,
-            Kind.INSTALL_SNAPSHOT,
-            Kind.WAIT);
+            List.of(COMMAND, COMMAND, READ, READ, READ, CONFIRM_READS, CONFIRM_READS),
+            List.of(COMMIT, COMMIT, APPLY, APPLY, ELECT, DEPOSE, INSTALL_SNAPSHOT, WAIT));
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
+    @SuppressWarnings("ImmutableEnumChecker") // toList returns an immutable list
     private final List<Kind> kinds;
 
-    ServiceTestProfile(Kind... kinds) {
-        this.kinds = List.of(kinds);
+    ServiceTestProfile(List<Kind> requests, List<Kind> raftEvents) {
+        this.kinds = Stream.concat(requests.stream(), raftEvents.stream()).toList();
     }
 
     List<Kind> kinds() {
@@ -97,7 +73,7 @@ public enum ServiceTestProfile {
 
     /** Whether commands can arrive several times. */
     boolean hasDuplicates() {
-        return kinds.contains(Kind.DUPLICATE);
+        return kinds.contains(DUPLICATE);
     }
 
     /** Whether the members must survive restarts and compact their logs. */

@@ -9,6 +9,7 @@ import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
@@ -93,10 +94,7 @@ public final class ClientUnderTest extends SystemUnderTest {
             return !received.isEmpty();
         });
         if (received.isEmpty()) {
-            throw new Violation(
-                    Property.LIVENESS,
-                    "A client has a command to execute, but sent no request in the last " + timeout.toMillis()
-                            + " ms.");
+            throw new Violation(Property.LIVENESS, Text.of("kv.client-sends-nothing", timeout.toMillis()));
         }
         return received.get(0);
     }

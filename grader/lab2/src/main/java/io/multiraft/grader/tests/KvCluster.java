@@ -14,6 +14,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
@@ -135,7 +136,8 @@ public final class KvCluster extends ServerGroup {
     }
 
     private StoreClient newClient(Address address, KvCaller caller) {
-        return new StoreClient(this, historyChecker, clientCount, address, caller, key -> "key " + key.toStringUtf8());
+        return new StoreClient(
+                this, historyChecker, clientCount, address, caller, key -> Text.of("kv.key", key.toStringUtf8()));
     }
 
     @Override
@@ -164,12 +166,10 @@ public final class KvCluster extends ServerGroup {
      */
     public void expectStateRecovered(int node, long index) {
         long recovered = appliedIndexAtBoot.getOrDefault(address(node), 0L);
-        expect(
+        require(
                 recovered >= index,
                 Property.EXACTLY_ONCE,
-                "n" + node + " must recover the index of the last applied entry after a crash. It had applied index "
-                        + index + " before it saved further entries, but its StateMachine.appliedIndex was " + recovered
-                        + " when it created its Raft after the restart");
+                Text.of("kv.applied-index-not-recovered", address(node), index, recovered));
     }
 
     /** Number of log compactions so far on all servers together. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
+import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.ScriptedRaft;
 import io.multiraft.grader.load.Implementations;
@@ -64,7 +65,7 @@ public final class ServerUnderTest extends SystemUnderTest {
                 SERVER,
                 ScriptedRaft.PROPOSE,
                 command.toByteString(),
-                reply -> pending.complete(ScriptedRaft.decodeReply(reply)));
+                reply -> pending.complete(ClientNode.decode(KvReply.parser(), reply)));
         return pending;
     }
 

@@ -12,6 +12,7 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -79,17 +80,12 @@ public final class StoreClient {
         long startMicros = cluster.simulation.nowMicros();
         cluster.await(TIMEOUT, pending::isDone);
         long waitedMillis = (cluster.simulation.nowMicros() - startMicros) / 1_000;
-        cluster.require(
-                isExecuted(pending),
-                Property.LIVENESS,
-                () -> Text.sentences(
-                        Text.of(
-                                "kv.no-result",
-                                address,
-                                command.getOperation(),
-                                keyDescription.apply(command.getKey()),
-                                waitedMillis),
-                        pending.isDone() ? Text.of("kv.ended-as", pending) : Text.EMPTY));
+        cluster.require(isExecuted(pending), Property.LIVENESS, () -> {
+            Object key = keyDescription.apply(command.getKey());
+            return Text.sentences(
+                    Text.of("kv.no-result", address, command.getOperation(), key, waitedMillis),
+                    pending.isDone() ? Text.of("kv.ended-as", pending.text()) : Text.EMPTY);
+        });
         return pending.result().orElseThrow();
     }
 
@@ -119,16 +115,11 @@ public final class StoreClient {
      * Reads {@code key} and fails the run unless its value is {@code value}, which is null if the key must not exist.
      */
     public void expectValue(String key, String value, Property property, Text why) {
-        Optional<String> found = get(key);
-        cluster.require(
-                found.equals(Optional.ofNullable(value)),
-                property,
-                () -> Text.of(
-                        "kv.wrong-value",
-                        keyDescription.apply(ByteString.copyFromUtf8(key)),
-                        describeValue(value),
-                        why,
-                        describeValue(found.orElse(null))));
+        String found = get(key).orElse(null);
+        cluster.require(Objects.equals(found, value), property, () -> {
+            Object subject = keyDescription.apply(ByteString.copyFromUtf8(key));
+            return Text.of("kv.wrong-value", subject, describeValue(value), why, describeValue(found));
+        });
     }
 
     /** Like the method above, with words that are not in the catalogue. */

@@ -8,6 +8,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
@@ -43,7 +44,7 @@ public final class ReadChecker implements Observer {
     /** For each server and each of its peers: when the server sent the latest request to which it has a reply. */
     private final Table<Address, Address, Long> confirmations = HashBasedTable.create();
 
-    private Optional<String> firstUnconfirmedRead = Optional.empty();
+    private Optional<Text> firstUnconfirmedRead = Optional.empty();
 
     /** Creates a checker for a group of servers. */
     public ReadChecker(Simulation simulation, List<Address> servers) {
@@ -74,16 +75,19 @@ public final class ReadChecker implements Observer {
             answeredReads.add(read);
             long arrival = arrivals.get(read);
             if (firstUnconfirmedRead.isEmpty() && !isConfirmedSince(arrival)) {
-                firstUnconfirmedRead = Optional.of(String.format(
-                        Locale.ROOT,
-                        "At %.3f s, %s returned a result for a read from %s, which had arrived at %.3f s. But no server"
-                                + " had received replies from a majority to requests that it had sent since then.",
-                        message.sentMicros() / 1e6,
+                firstUnconfirmedRead = Optional.of(Text.of(
+                        "kv.read-not-confirmed",
+                        seconds(message.sentMicros()),
                         message.from(),
                         message.to(),
-                        arrival / 1e6));
+                        seconds(arrival),
+                        simulation.eventCount()));
             }
         }
+    }
+
+    private static String seconds(long micros) {
+        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 
     /** Any server counts, because a read that goes through the log may be committed by a later leader. */
@@ -122,10 +126,7 @@ public final class ReadChecker implements Observer {
      * shows the problem more clearly.
      */
     public void checkReadsAreConfirmed() {
-        Violation.unless(
-                firstUnconfirmedRead.isEmpty(),
-                Property.LINEARIZABILITY,
-                () -> firstUnconfirmedRead.get() + " Without this confirmation, the result may be stale.");
+        Violation.require(firstUnconfirmedRead.isEmpty(), Property.LINEARIZABILITY, firstUnconfirmedRead::get);
     }
 
     /**
@@ -135,13 +136,10 @@ public final class ReadChecker implements Observer {
     public void checkReadsBypassLog(long committedEntries, int termsWithLeader) {
         // half the number of reads is a margin for other entries that a service may propose
         long maxEntries = writeRequests + (long) MAX_NO_OPS_PER_TERM * termsWithLeader + answeredReads.size() / 2;
-        Violation.unless(
+        Violation.require(
                 committedEntries <= maxEntries,
                 Property.SIZE_BUDGET,
-                () -> "Reads must write nothing to the log, apart from one no-op per term. But " + committedEntries
-                        + " entries were committed, although the servers received only " + writeRequests
-                        + " write requests from clients, including duplicates. Reads with a result: "
-                        + answeredReads.size()
-                        + ". Terms with a leader: " + termsWithLeader + ".");
+                () -> Text.of(
+                        "kv.reads-in-log", committedEntries, writeRequests, answeredReads.size(), termsWithLeader));
     }
 }

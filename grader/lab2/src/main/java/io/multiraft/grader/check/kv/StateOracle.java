@@ -6,12 +6,13 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,21 +44,17 @@ public final class StateOracle implements Observer {
     private void compare(SimNode node, long hash, long index) {
         ObservedState first = firstByIndex.putIfAbsent(index, new ObservedState(hash, node));
         if (first != null && first.hash() != hash) {
-            String installers = Stream.of(node, first.node())
+            List<SimNode> installers = Stream.of(node, first.node())
                     .distinct()
                     .filter(nodesWithInstalledSnapshot::contains)
-                    .map(SimNode::toString)
-                    .collect(Collectors.joining(" and "));
-            boolean fromSnapshot = !installers.isEmpty();
-            // if neither has installed a snapshot, one of them has probably executed a command twice
-            Property alsoViolated = fromSnapshot ? Property.STATE_MACHINE_SAFETY : Property.EXACTLY_ONCE;
-            throw new Violation(
-                    Property.DETERMINISM,
-                    alsoViolated,
-                    node + " and " + (node.equals(first.node()) ? "an earlier state of " : "") + first.node()
-                            + " have both applied the log up to index " + index
-                            + ", but the same reads return different results on them."
-                            + (fromSnapshot ? " " + installers + " had installed a snapshot." : ""));
+                    .toList();
+            Object other = node.equals(first.node()) ? Text.of("kv.earlier-state", node) : first.node();
+            Text facts = Text.of("kv.states-differ", node, other, index);
+            if (installers.isEmpty()) { // one of them has probably executed a command twice
+                throw new Violation(Property.DETERMINISM, Property.EXACTLY_ONCE, facts);
+            }
+            Text snapshot = Text.of("kv.had-installed-snapshot", Text.join("text.join.and", installers));
+            throw new Violation(Property.DETERMINISM, Property.STATE_MACHINE_SAFETY, Text.sentences(facts, snapshot));
         }
     }
 }

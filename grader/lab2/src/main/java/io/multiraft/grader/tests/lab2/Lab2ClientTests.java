@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.harness.RaftHarness.address;
 import static io.multiraft.kv.KvCommands.command;
 
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.tests.ClientUnderTest;
 import io.multiraft.grader.tests.ClientUnderTest.ReceivedRequest;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.PendingResult;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
@@ -32,16 +37,13 @@ final class Lab2ClientTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(20);
 
     /** Not an address, but a placeholder: each of the two servers names the other one as the leader. */
-    private static final String EACH_OTHER = "each other";
+    private static final String EACH_OTHER = "each-other";
 
     /** Checks that the client reports a result as soon as it has received the reply that {@code replyName} names. */
-    private static void expectResult(ClientUnderTest client, PendingResult<KvResult> pending, String replyName) {
+    private static void expectResult(ClientUnderTest client, PendingResult<KvResult> pending, Text replyName) {
         client.await(SHORT_TIME, pending::isDone);
-        client.expect(
-                pending.isDone(),
-                Property.LIVENESS,
-                "The client must report a result as soon as it has received " + replyName
-                        + ", but it reported none within " + SHORT_TIME.toMillis() + " ms");
+        client.require(
+                pending.isDone(), LIVENESS, Text.of("kv-tests.result-not-reported", replyName, SHORT_TIME.toMillis()));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.13", runs = 3)
@@ -52,59 +54,55 @@ final class Lab2ClientTests {
             PendingResult<KvResult> pending = client.submit(APPEND);
             ReceivedRequest firstAttempt = client.awaitRequest();
             KvRequest request = firstAttempt.request();
-            client.expect(
+            client.require(
                     request.getCommand().equals(APPEND),
-                    Property.EXACTLY_ONCE,
-                    "The client must send the command that was submitted, " + describe(APPEND) + ", but it sent "
-                            + describe(request.getCommand()));
-            client.expect(
+                    EXACTLY_ONCE,
+                    Text.of("kv-tests.other-command-sent", describe(APPEND), describe(request.getCommand())));
+            client.require(
                     request.getSequence() > lastSequence,
-                    Property.EXACTLY_ONCE,
+                    EXACTLY_ONCE,
                     lastSequence == 0
-                            ? "The first sequence number must be greater than 0, but it was " + request.getSequence()
-                            : "Each command must have a higher sequence number than the one before, but "
-                                    + request.getSequence() + " came after " + lastSequence);
-            client.receiveReply(
-                    firstAttempt,
-                    KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build());
-            ReceivedRequest retry = expectRetry(client, pending, request, "after the error TIMEOUT");
+                            ? Text.of("kv-tests.first-sequence-too-low", request.getSequence())
+                            : Text.of("kv-tests.sequence-not-higher", request.getSequence(), lastSequence));
+            client.receiveReply(firstAttempt, error(ErrorCode.TIMEOUT, 0));
+            ReceivedRequest retry = expectRetry(client, pending, request, Text.of("kv-tests.after-timeout"));
             client.receiveNotLeader(retry, "");
-            retry = expectRetry(client, pending, request, "after the error NOT_LEADER");
-            retry = expectRetry(client, pending, request, "after an attempt without a reply");
+            retry = expectRetry(client, pending, request, Text.of("kv-tests.after-not-leader"));
+            retry = expectRetry(client, pending, request, Text.of("kv-tests.after-no-reply"));
             client.receiveOk(retry, "");
-            expectResult(client, pending, "the reply");
+            expectResult(client, pending, Text.of("kv-tests.the-reply"));
             lastSequence = request.getSequence();
         }
     }
 
     /** Checks that the client retries a command that may or may not have been executed; returns the retry. */
     private static ReceivedRequest expectRetry(
-            ClientUnderTest client, PendingResult<KvResult> pending, KvRequest firstRequest, String when) {
+            ClientUnderTest client, PendingResult<KvResult> pending, KvRequest firstRequest, Text when) {
         client.run(Duration.ofMillis(5));
-        client.expect(
+        client.require(
                 !pending.isDone(),
-                pending.result().orElse(null) instanceof KvResult.GaveUp ? Property.LIVENESS : Property.LINEARIZABILITY,
-                "The client must retry " + when
-                        + ", because the command may or may not have been executed, but it reported "
-                        + pending);
+                pending.result().orElse(null) instanceof KvResult.GaveUp ? LIVENESS : LINEARIZABILITY,
+                Text.of("kv-tests.no-retry", when, pending.text()));
         ReceivedRequest retry = client.awaitRequest();
-        client.expect(
+        client.require(
                 retry.request().equals(firstRequest),
-                Property.EXACTLY_ONCE,
-                "A retry " + when + " must have the same client id, sequence number and command as the first attempt,"
-                        + " so that the command is executed only once. The first attempt had " + describe(firstRequest)
-                        + ", but the retry had " + describe(retry.request()));
+                EXACTLY_ONCE,
+                Text.of("kv-tests.retry-differs", when, describe(firstRequest), describe(retry.request())));
         return retry;
     }
 
-    private static String describe(KvRequest request) {
-        return "client id " + request.getClientId() + ", sequence number " + request.getSequence() + " and command "
-                + describe(request.getCommand());
+    private static KvReply error(ErrorCode error, int limitBytes) {
+        return KvReply.newBuilder().setError(error).setLimitBytes(limitBytes).build();
+    }
+
+    private static Text describe(KvRequest request) {
+        return Text.of(
+                "kv-tests.request", request.getClientId(), request.getSequence(), describe(request.getCommand()));
     }
 
     private static String describe(KvCommand command) {
         return command.getOperation() + " \"" + command.getKey().toStringUtf8() + "\" \""
-                + command.getValue().toStringUtf8() + '"';
+                + command.getValue().toStringUtf8() + "\"";
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.12", runs = 2)
@@ -119,17 +117,11 @@ final class Lab2ClientTests {
             ids.add(request.getClientId());
             upperHalves.add((int) (request.getClientId() >>> 32));
         }
-        client.expect(
-                ids.size() == clients,
-                Property.EXACTLY_ONCE,
-                clients + " clients must have " + clients + " different ids, but their first " + clients
-                        + " requests contained only " + ids.size());
-        client.expect(
+        client.require(ids.size() == clients, EXACTLY_ONCE, Text.of("kv-tests.equal-ids", clients, ids.size()));
+        client.require(
                 upperHalves.size() > clients / 2,
-                Property.EXACTLY_ONCE,
-                "Client ids must be random numbers of 64 bits, so that two clients practically never have the same"
-                        + " one, but the upper 32 bits of "
-                        + clients + " ids had only " + Quantity.of(upperHalves.size(), "distinct value"));
+                EXACTLY_ONCE,
+                Text.of("kv-tests.short-ids", clients, upperHalves.size()));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.15", runs = 2)
@@ -160,12 +152,9 @@ final class Lab2ClientTests {
                             .map(each -> asked.add(each.server()))
                             .isPresent());
         }
-        client.expect(
-                asked.size() == 5,
-                Property.LIVENESS,
-                "The client must send its command to each of the 5 servers within " + limit.toMillis() + " ms, because "
-                        + (withHint ? "the server named as leader does not reply" : "no server replies")
-                        + ", but it tried only the servers " + asked);
+        Text why = withHint ? Text.of("kv-tests.named-leader-is-silent") : Text.of("kv-tests.all-are-silent");
+        Text facts = Text.of("kv-tests.servers-not-tried", limit.toMillis(), why, asked);
+        client.require(asked.size() == 5, LIVENESS, facts);
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.16", runs = 3)
@@ -178,25 +167,22 @@ final class Lab2ClientTests {
         client.receiveNotLeader(firstAttempt, "n" + leader);
         Duration hintTime = client.now();
         ReceivedRequest retry = client.awaitRequest();
-        client.expect(
-                retry.server() == leader && client.now().minus(hintTime).compareTo(SHORT_TIME) < 0,
-                Property.RPC_BUDGET,
-                "The client must retry on n" + leader + " immediately, because n" + firstAttempt.server()
-                        + " has named this server as the leader, but the client sent its next request to n"
-                        + retry.server()
-                        + ", after "
-                        + client.now().minus(hintTime).toMillis() + " ms");
+        long millis = client.now().minus(hintTime).toMillis();
+        Text facts = Text.of(
+                "kv-tests.hint-not-followed",
+                address(leader),
+                address(firstAttempt.server()),
+                address(retry.server()),
+                millis);
+        client.require(retry.server() == leader && millis < SHORT_TIME.toMillis(), RPC_BUDGET, facts);
         client.receiveOk(retry, "");
-        expectResult(client, pending, "the reply from the leader");
+        expectResult(client, pending, Text.of("kv-tests.reply-from-leader"));
         client.submit(APPEND);
         ReceivedRequest next = client.awaitRequest();
-        client.expect(
+        client.require(
                 next.server() == leader,
-                Property.RPC_BUDGET,
-                "The client must send its next command to n" + leader
-                        + " first, because this server has executed the previous command, but the client sent the"
-                        + " command to n"
-                        + next.server());
+                RPC_BUDGET,
+                Text.of("kv-tests.leader-forgotten", address(leader), address(next.server())));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.17", runs = 2)
@@ -216,21 +202,13 @@ final class Lab2ClientTests {
             }
             // a leader hint may be followed immediately, so there can be two requests per backoff interval;
             // 10 more requests are tolerated
-            long maxRequests = 2 * end.toMillis() / OPTIONS.backoff().toMillis() + 10;
-            client.expect(
-                    client.requestCount() <= maxRequests,
-                    Property.RPC_BUDGET,
-                    "All servers reply NOT_LEADER and name " + (hint.isEmpty() ? "no server" : hint)
-                            + " as the leader. The client may send at most two requests per "
-                            + OPTIONS.backoff().toMillis()
-                            + " ms on average. (This leaves room for leader hints, which it may follow immediately.) In"
-                            + " 4 s, it may send at most " + maxRequests + " requests, but it sent "
-                            + client.requestCount());
-            client.expect(
-                    client.requestCount() >= 5,
-                    Property.LIVENESS,
-                    "The client must keep retrying while there is no leader, but it sent only "
-                            + Quantity.of(client.requestCount(), "request") + " in 4 s");
+            long backoff = OPTIONS.backoff().toMillis();
+            long limit = 2 * end.toMillis() / backoff + 10;
+            long count = client.requestCount();
+            Text server = hint.isEmpty() ? Text.of("kv-tests.no-server") : Text.verbatim(hint);
+            Text named = hint.equals(EACH_OTHER) ? Text.of("kv-tests.each-other") : server;
+            client.require(count <= limit, RPC_BUDGET, Text.of("kv-tests.no-backoff", named, backoff, limit, count));
+            client.require(count >= 5, LIVENESS, Text.of("kv-tests.too-few-retries", count));
         }
     }
 
@@ -242,25 +220,20 @@ final class Lab2ClientTests {
         // the first attempt gets no reply in time, so the client tries again
         ReceivedRequest secondAttempt = client.awaitRequest();
         client.receiveOk(secondAttempt, "first");
-        expectResult(client, first, "the reply to its second attempt");
+        expectResult(client, first, Text.of("kv-tests.reply-to-second-attempt"));
         PendingResult<KvResult> second = client.submit(GET);
         ReceivedRequest request = client.awaitRequest();
         client.receiveOk(firstAttempt, "first, late");
         client.run(SHORT_TIME);
-        client.expect(
+        client.require(
                 !second.isDone(),
-                Property.LINEARIZABILITY,
-                "The client must ignore the late reply from n" + firstAttempt.server()
-                        + " to the previous command, but it reported " + second
-                        + " for the current command, to which no server has replied");
+                LINEARIZABILITY,
+                Text.of("kv-tests.late-reply-counted", address(firstAttempt.server()), second.text()));
         client.receiveOk(request, "second");
-        expectResult(client, second, "the reply to its command");
-        client.expect(
-                second.result().get() instanceof KvResult.Found found
-                        && found.value().toStringUtf8().equals("second"),
-                Property.LINEARIZABILITY,
-                "The result of the second read must be \"second\", but it was "
-                        + second.result().get());
+        expectResult(client, second, Text.of("kv-tests.reply-to-command"));
+        KvResult result = second.result().get();
+        boolean isRight = result.equals(new KvResult.Found(ByteString.copyFromUtf8("second")));
+        client.require(isRight, LINEARIZABILITY, Text.of("kv-tests.wrong-second-read", result));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.14", runs = 2)
@@ -272,22 +245,12 @@ final class Lab2ClientTests {
         for (int i = 0; i < pending.size(); i++) {
             ReceivedRequest request = client.awaitRequest();
             String value = request.request().getCommand().getValue().toStringUtf8();
-            client.expect(
-                    value.equals("token" + i),
-                    Property.EXACTLY_ONCE,
-                    "The client must send its commands in the order in which they were submitted, but instead of"
-                            + " token" + i
-                            + " it sent " + value);
+            client.require(value.equals("token" + i), EXACTLY_ONCE, Text.of("kv-tests.commands-reordered", i, value));
             client.run(SHORT_TIME);
             Optional<ReceivedRequest> more = client.pollRequest();
-            client.expect(
-                    more.isEmpty(),
-                    Property.EXACTLY_ONCE,
-                    "The client must not send another request before it has the reply to the append of token" + i
-                            + ", because a server remembers only the last command of each client, but the client"
-                            + " sent another request");
+            client.require(more.isEmpty(), EXACTLY_ONCE, Text.of("kv-tests.concurrent-requests", i));
             client.receiveOk(request, "");
-            expectResult(client, pending.get(i), "the reply to its command");
+            expectResult(client, pending.get(i), Text.of("kv-tests.reply-to-command"));
         }
     }
 
@@ -300,49 +263,34 @@ final class Lab2ClientTests {
         long sequence = client.awaitRequest().request().getSequence();
         client.await(Duration.ofSeconds(5), pending::isDone);
         long millis = client.now().minus(begin).toMillis();
-        client.expect(
+        client.require(
                 pending.result().orElse(null) instanceof KvResult.GaveUp gaveUp
                         && !gaveUp.reason().isBlank()
                         && millis >= 2_500
                         && millis <= 3_500,
-                Property.LIVENESS,
-                "No server replies. So the client must give up at its deadline of 3 s and report a reason, but after "
-                        + millis
-                        + " ms it had reported "
-                        + pending);
+                LIVENESS,
+                Text.of("kv-tests.deadline-missed", millis, pending.text()));
         while (client.pollRequest().isPresent()) { // discards the other attempts of the first command
             client.run(Duration.ofMillis(1));
         }
         PendingResult<KvResult> next = client.submit(APPEND);
         ReceivedRequest request = client.awaitRequest();
-        client.expect(
+        client.require(
                 request.request().getSequence() > sequence,
-                Property.EXACTLY_ONCE,
-                "The next command must have a higher sequence number than " + sequence + ", because the previous"
-                        + " command may still be executed, but it has "
-                        + request.request().getSequence());
-        client.receiveReply(
-                request,
-                KvReply.newBuilder()
-                        .setError(ErrorCode.TOO_LARGE)
-                        .setLimitBytes(5)
-                        .build());
-        expectResult(client, next, "the error TOO_LARGE");
-        client.expect(
+                EXACTLY_ONCE,
+                Text.of("kv-tests.sequence-reused", sequence, request.request().getSequence()));
+        client.receiveReply(request, error(ErrorCode.TOO_LARGE, 5));
+        expectResult(client, next, Text.of("kv-tests.error-too-large"));
+        client.require(
                 next.result().get() instanceof KvResult.TooLarge tooLarge && tooLarge.limitBytes() == 5,
-                Property.LIVENESS,
-                "The client must report TOO_LARGE with the limit of 5 bytes as the result and must not retry, but it"
-                        + " reported "
-                        + next.result().get());
+                LIVENESS,
+                Text.of("kv-tests.too-large-not-reported", next.result().get()));
         PendingResult<KvResult> missing = client.submit(GET);
-        client.receiveReply(
-                client.awaitRequest(),
-                KvReply.newBuilder().setError(ErrorCode.NO_SUCH_KEY).build());
-        expectResult(client, missing, "the error NO_SUCH_KEY");
-        client.expect(
+        client.receiveReply(client.awaitRequest(), error(ErrorCode.NO_SUCH_KEY, 0));
+        expectResult(client, missing, Text.of("kv-tests.error-no-such-key"));
+        client.require(
                 missing.result().get() instanceof KvResult.NoSuchKey,
-                Property.LINEARIZABILITY,
-                "The client must report NO_SUCH_KEY as the result and must not retry, but it reported "
-                        + missing.result().get());
+                LINEARIZABILITY,
+                Text.of("kv-tests.no-such-key-not-reported", missing.result().get()));
     }
 }

@@ -1,16 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.tests.lab2.Requests.REPLY_TIMEOUT;
+import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
+import static io.multiraft.grader.tests.lab2.Requests.call;
+import static io.multiraft.grader.tests.lab2.Requests.describe;
 import static io.multiraft.kv.KvCommands.command;
+import static io.multiraft.kv.rpc.Operation.APPEND;
+import static io.multiraft.kv.rpc.Operation.DELETE;
+import static io.multiraft.kv.rpc.Operation.GET;
+import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
@@ -22,14 +35,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Tests for commands that go through the log, with clients that send each command once. */
 final class Lab2OperationTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(200);
-
-    /** A server must reply to any request within this time, which is a little longer than its request timeout. */
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
     /** A character that has two bytes as UTF-8. All limits are in bytes. */
     private static final String TWO_BYTES = "\u00fc";
@@ -42,26 +54,20 @@ final class Lab2OperationTests {
             KvCluster cluster = trial.cluster(size);
             cluster.run(Duration.ofSeconds(1));
             StoreClient client = cluster.nonRetryingClient();
-            client.expectValue("k", null, Property.LINEARIZABILITY, "nothing has been written yet");
+            client.expectValue("k", null, LINEARIZABILITY, Text.of("kv-tests.nothing-written"));
             client.put("k", "1");
-            client.expectValue("k", "1", Property.LINEARIZABILITY, "1 was put");
+            client.expectValue("k", "1", LINEARIZABILITY, Text.of("kv-tests.one-was-put"));
             client.put("k", "2");
             client.append("k", "3");
             client.append("k", "3");
-            client.expectValue("k", "233", Property.LINEARIZABILITY, "2 was put, and 3 was appended twice");
+            client.expectValue("k", "233", LINEARIZABILITY, Text.of("kv-tests.appended-twice"));
             client.append("new", "a");
-            client.expectValue("new", "a", Property.LINEARIZABILITY, "an append must create a key that does not exist");
-            cluster.expect(
-                    client.delete("k"),
-                    Property.LINEARIZABILITY,
-                    "A delete of an existing key must succeed, but it returned an error");
-            cluster.expect(
-                    !client.delete("k"),
-                    Property.LINEARIZABILITY,
-                    "A second delete of the same key must result in NO_SUCH_KEY, but it succeeded");
-            client.expectValue("k", null, Property.LINEARIZABILITY, "it was deleted");
+            client.expectValue("new", "a", LINEARIZABILITY, Text.of("kv-tests.append-creates-key"));
+            cluster.require(client.delete("k"), LINEARIZABILITY, Text.of("kv-tests.delete-fails"));
+            cluster.require(!client.delete("k"), LINEARIZABILITY, Text.of("kv-tests.second-delete-succeeds"));
+            client.expectValue("k", null, LINEARIZABILITY, Text.of("kv-tests.was-deleted"));
             client.put("k", "");
-            client.expectValue("k", "", Property.LINEARIZABILITY, "an empty value was put");
+            client.expectValue("k", "", LINEARIZABILITY, Text.of("kv-tests.empty-value-was-put"));
             cluster.expectLinearizable();
         }
     }
@@ -72,29 +78,18 @@ final class Lab2OperationTests {
         cluster.awaitLeader();
         StoreClient client = cluster.nonRetryingClient();
         // AaAa and BBBB have the same Java hash code, and the last key has a negative one
-        List<String> keys = List.of(
-                "",
-                "a",
-                "aa",
-                "a/b",
-                "a/",
-                "/",
-                "AaAa",
-                "BBBB",
-                "\u0000",
-                "a\u0000",
-                "\u00ff\u00ff",
-                "鍵",
-                "polygenelubricants");
-        keys.forEach(key -> client.put(key, "value of " + key));
+        List<String> keys = new ArrayList<>(List.of("", "a", "aa", "a/b", "a/", "/", "AaAa", "BBBB"));
+        keys.addAll(List.of("\u0000", "a\u0000", "\u00ff\u00ff", "鍵", "polygenelubricants"));
+        UnaryOperator<String> valueOf = key -> String.join(" ", "value", "of", key);
+        keys.forEach(key -> client.put(key, valueOf.apply(key)));
         for (String key : keys) {
-            client.expectValue(key, "value of " + key, Property.LINEARIZABILITY, "each key must have its own value");
+            client.expectValue(key, valueOf.apply(key), LINEARIZABILITY, Text.of("kv-tests.keys-are-distinct"));
         }
         client.delete("a");
         client.delete("");
         for (String key : keys) {
-            String value = key.equals("a") || key.isEmpty() ? null : "value of " + key;
-            client.expectValue(key, value, Property.LINEARIZABILITY, "only the keys \"\" and \"a\" were deleted");
+            String value = key.equals("a") || key.isEmpty() ? null : valueOf.apply(key);
+            client.expectValue(key, value, LINEARIZABILITY, Text.of("kv-tests.two-keys-deleted"));
         }
         checkBinaryKeys(cluster);
     }
@@ -112,26 +107,19 @@ final class Lab2OperationTests {
             call(cluster, graderClient, leader, ++sequence, put);
         }
         for (KvCommand put : puts) {
-            KvCommand get =
-                    put.toBuilder().setOperation(Operation.GET).clearValue().build();
+            KvCommand get = command(GET, put.getKey(), ByteString.EMPTY);
             KvReply found = call(cluster, graderClient, leader, ++sequence, get);
-            cluster.expect(
+            cluster.require(
                     found.getValue().equals(put.getValue()),
-                    Property.LINEARIZABILITY,
-                    "Keys and values may be any bytes, also invalid UTF-8, but after a put of such bytes, a read"
-                            + " returned "
-                            + (found.getError() == ErrorCode.OK
-                                    ? "another value"
-                                    : found.getError().toString()));
+                    LINEARIZABILITY,
+                    Text.of(
+                            "kv-tests.binary-value-differs",
+                            found.getError() == ErrorCode.OK ? Text.of("kv-tests.another-value") : found.getError()));
         }
     }
 
     private static KvCommand put(byte[] key, byte[] value) {
-        return KvCommand.newBuilder()
-                .setOperation(Operation.PUT)
-                .setKey(ByteString.copyFrom(key))
-                .setValue(ByteString.copyFrom(value))
-                .build();
+        return command(PUT, ByteString.copyFrom(key), ByteString.copyFrom(value));
     }
 
     @Graded(step = "2A", points = 2, rules = "2A.4 2A.10", runs = 3)
@@ -142,84 +130,49 @@ final class Lab2OperationTests {
         int maxKeyBytes = KvLimits.DEFAULT.maxKeyBytes();
         int maxValueBytes = KvLimits.DEFAULT.maxValueBytes();
         String longestKey = "k".repeat(maxKeyBytes);
-        expectTooLarge(
-                cluster,
-                call(cluster, graderClient, leader, 1, command(Operation.PUT, longestKey + "k", "v")),
-                maxKeyBytes);
-        expectTooLarge(
-                cluster,
-                call(
-                        cluster,
-                        graderClient,
-                        leader,
-                        2,
-                        command(Operation.GET, TWO_BYTES.repeat(maxKeyBytes / 2) + "k", "")),
-                maxKeyBytes);
-        expectStored(cluster, call(cluster, graderClient, leader, 3, command(Operation.PUT, longestKey, "v")));
-        expectTooLarge(
-                cluster,
-                call(
-                        cluster,
-                        graderClient,
-                        leader,
-                        4,
-                        command(Operation.PUT, "x", TWO_BYTES.repeat(maxValueBytes / 2) + "v")),
-                maxValueBytes);
-        expectStored(
-                cluster,
-                call(cluster, graderClient, leader, 5, command(Operation.PUT, "x", "v".repeat(maxValueBytes - 1))));
-        expectTooLarge(
-                cluster, call(cluster, graderClient, leader, 6, command(Operation.APPEND, "x", "vv")), maxValueBytes);
-        expectStored(cluster, call(cluster, graderClient, leader, 7, command(Operation.APPEND, "x", "w")));
-        expectStored(cluster, call(cluster, graderClient, leader, 8, command(Operation.APPEND, "x", "")));
-        KvReply found = call(cluster, graderClient, leader, 9, command(Operation.GET, "x", ""));
-        cluster.expect(
-                found.getValue().size() == maxValueBytes && found.getValue().byteAt(maxValueBytes - 1) == 'w',
-                Property.LINEARIZABILITY,
-                "After a rejected append of \"vv\" and a successful append of \"w\", the value must have "
-                        + maxValueBytes + " bytes and end with \"w\", but a read returned " + found.getError()
-                        + " and " + found.getValue().size() + " bytes"
-                        + (found.getValue().size() == maxValueBytes ? " with a different last byte" : ""));
-        KvReply huge = call(cluster, graderClient, leader, 10, command(Operation.PUT, "x", "v".repeat(800 << 10)));
-        cluster.expect(
+        int[] sequence = {0};
+        Function<KvCommand, KvReply> send = command -> call(cluster, graderClient, leader, ++sequence[0], command);
+        expectTooLarge(cluster, send.apply(command(PUT, longestKey + "k", "v")), maxKeyBytes);
+        expectTooLarge(cluster, send.apply(command(GET, TWO_BYTES.repeat(maxKeyBytes / 2) + "k", "")), maxKeyBytes);
+        expectStored(cluster, send.apply(command(PUT, longestKey, "v")));
+        String tooLong = TWO_BYTES.repeat(maxValueBytes / 2) + "v";
+        expectTooLarge(cluster, send.apply(command(PUT, "x", tooLong)), maxValueBytes);
+        expectStored(cluster, send.apply(command(PUT, "x", "v".repeat(maxValueBytes - 1))));
+        expectTooLarge(cluster, send.apply(command(APPEND, "x", "vv")), maxValueBytes);
+        expectStored(cluster, send.apply(command(APPEND, "x", "w")));
+        expectStored(cluster, send.apply(command(APPEND, "x", "")));
+        KvReply found = send.apply(command(GET, "x", ""));
+        int size = found.getValue().size();
+        Text bytes =
+                size == maxValueBytes ? Text.of("kv-tests.other-last-byte", size) : Text.of("kv-tests.bytes", size);
+        cluster.require(
+                size == maxValueBytes && found.getValue().byteAt(maxValueBytes - 1) == 'w',
+                LINEARIZABILITY,
+                Text.of("kv-tests.wrong-value-at-limit", maxValueBytes, found.getError(), bytes));
+        KvReply huge = send.apply(command(PUT, "x", "v".repeat(800 << 10)));
+        cluster.require(
                 huge.getError() == ErrorCode.TOO_LARGE,
-                Property.SIZE_BUDGET,
-                "A command that is too large for the log must be rejected with TOO_LARGE, but the reply was "
-                        + huge.getError());
+                SIZE_BUDGET,
+                Text.of("kv-tests.huge-command-not-rejected", huge.getError()));
         // All servers must reject the same commands. The oracles compare their states from time to time.
         for (int i = 0; i < 4; i++) {
-            call(cluster, graderClient, leader, 11 + i, command(Operation.PUT, "k", "short"));
+            call(cluster, graderClient, leader, ++sequence[0], command(PUT, "k", "short"));
         }
         cluster.awaitAllCaughtUp();
     }
 
     private static void expectTooLarge(KvCluster cluster, KvReply reply, int limit) {
-        cluster.expect(
+        cluster.require(
                 reply.getError() == ErrorCode.TOO_LARGE && reply.getLimitBytes() == limit,
-                Property.SIZE_BUDGET,
-                "A command whose key, value or resulting value is longer than " + limit
-                        + " bytes must be rejected with TOO_LARGE and this limit, but the reply was " + reply.getError()
-                        + " with the limit " + reply.getLimitBytes());
+                SIZE_BUDGET,
+                Text.of("kv-tests.limit-not-enforced", limit, reply.getError(), reply.getLimitBytes()));
     }
 
     private static void expectStored(KvCluster cluster, KvReply reply) {
-        cluster.expect(
+        cluster.require(
                 reply.getError() == ErrorCode.OK,
-                Property.SIZE_BUDGET,
-                "A key or value that is not longer than the limit must be accepted, but the reply was "
-                        + reply.getError());
-    }
-
-    private static KvReply call(
-            KvCluster cluster, GraderClient<KvRequest> graderClient, int server, long sequence, KvCommand command) {
-        Optional<KvReply> reply =
-                cluster.call(graderClient, server, graderClient.request(sequence, command), REPLY_TIMEOUT);
-        cluster.expect(
-                reply.isPresent(),
-                Property.LIVENESS,
-                "n" + server + " must reply to each request within " + REPLY_TIMEOUT.toMillis() + " ms, but it did not"
-                        + " reply");
-        return reply.get();
+                SIZE_BUDGET,
+                Text.of("kv-tests.valid-size-rejected", reply.getError()));
     }
 
     // ---- replies --------------------------------------------------------------------------------------------------
@@ -232,26 +185,23 @@ final class Lab2OperationTests {
         long committed = cluster.commitIndex();
         GraderClient<KvRequest> graderClient = cluster.graderClient(7);
         for (int follower : cluster.others(leader)) {
-            for (Operation operation : List.of(Operation.PUT, Operation.APPEND, Operation.GET, Operation.DELETE)) {
+            for (Operation operation : List.of(PUT, APPEND, GET, DELETE)) {
                 Optional<KvReply> reply = cluster.call(
                         graderClient, follower, graderClient.request(1, command(operation, "k", "2")), SHORT_TIME);
-                String message = "The follower n" + follower + " must immediately reject the " + operation
-                        + " with NOT_LEADER and the leader hint n" + leader + ", but "
-                        + reply.map(received -> "the reply was " + received.getError() + " with the hint \""
-                                        + received.getLeaderHint() + '"')
-                                .orElse("there was no reply within " + SHORT_TIME.toMillis() + " ms");
-                cluster.expect(reply.isPresent(), Property.LIVENESS, message);
-                cluster.expect(reply.get().getError() == ErrorCode.NOT_LEADER, Property.LINEARIZABILITY, message);
-                cluster.expect(reply.get().getLeaderHint().equals("n" + leader), Property.RPC_BUDGET, message);
+                Text observed = reply.map(
+                                got -> Text.of("kv-tests.reply-with-hint", got.getError(), got.getLeaderHint()))
+                        .orElse(Text.of("kv-tests.no-reply-within", SHORT_TIME.toMillis()));
+                Text message = Text.of(
+                        "kv-tests.follower-does-not-redirect", address(follower), operation, address(leader), observed);
+                cluster.require(reply.isPresent(), LIVENESS, message);
+                cluster.require(reply.get().getError() == ErrorCode.NOT_LEADER, LINEARIZABILITY, message);
+                cluster.require(reply.get().getLeaderHint().equals("n" + leader), RPC_BUDGET, message);
             }
         }
-        cluster.expect(
+        cluster.require(
                 cluster.commitIndex() == committed,
-                Property.LINEARIZABILITY,
-                "No entry may be committed while clients send only commands that followers reject, but the commit"
-                        + " index went from "
-                        + committed
-                        + " to " + cluster.commitIndex());
+                LINEARIZABILITY,
+                Text.of("kv-tests.rejected-command-committed", committed, cluster.commitIndex()));
     }
 
     @Graded(step = "2A", points = 2, rules = "2A.6", runs = 5)
@@ -267,20 +217,18 @@ final class Lab2OperationTests {
                 client.put("k", "value " + i);
             }
             long millis = cluster.now().minus(begin).toMillis() / 100;
-            cluster.expect(
+            cluster.require(
                     millis <= 20,
-                    Property.RPC_BUDGET,
-                    "A put in a group of " + size + " takes one round trip to the leader"
-                            + (size == 1 ? "" : " and one to its followers")
-                            + ". It may take at most 20 ms, but it took "
-                            + millis + " ms on average. Does it wait for a timer?");
+                    RPC_BUDGET,
+                    size == 1
+                            ? Text.of("kv-tests.slow-put-alone", millis)
+                            : Text.of("kv-tests.slow-put", size, millis));
             long requestsPerPut = (cluster.requestsSent() - requestsBefore) / 100;
             long maxRequestsPerPut = 1 + 3L * (size - 1); // 3 to each follower, and one more as a margin
-            cluster.expect(
+            cluster.require(
                     requestsPerPut <= maxRequestsPerPut,
-                    Property.RPC_BUDGET,
-                    "In a group of " + size + ", the servers may send each other at most " + maxRequestsPerPut
-                            + " requests per put, but they sent " + requestsPerPut + " on average");
+                    RPC_BUDGET,
+                    Text.of("kv-tests.too-many-requests-for-puts", size, maxRequestsPerPut, requestsPerPut));
         }
     }
 
@@ -293,33 +241,25 @@ final class Lab2OperationTests {
         cluster.isolate(oldLeader);
         GraderClient<KvRequest> graderClient = cluster.graderClient(11);
         Optional<KvReply> put = cluster.call(
-                graderClient, oldLeader, graderClient.request(1, command(Operation.PUT, "k", "lost")), REPLY_TIMEOUT);
-        cluster.expect(
-                put.isPresent(),
-                Property.LIVENESS,
-                "n" + oldLeader
-                        + " cannot commit a put, so it must reply with an error after its request timeout, but it did"
-                        + " not reply");
-        cluster.expect(
+                graderClient, oldLeader, graderClient.request(1, command(PUT, "k", "lost")), REPLY_TIMEOUT);
+        cluster.require(put.isPresent(), LIVENESS, Text.of("kv-tests.no-timeout", address(oldLeader)));
+        cluster.require(
                 put.get().getError() != ErrorCode.OK,
-                Property.LINEARIZABILITY,
-                "n" + oldLeader
-                        + " must not acknowledge a put, because it can reach none of the other 4 servers, but it"
-                        + " replied OK");
+                LINEARIZABILITY,
+                Text.of("kv-tests.acknowledged-without-majority", address(oldLeader)));
         cluster.awaitLeader();
         client.put("k", "new");
-        Optional<KvReply> get = cluster.call(
-                graderClient, oldLeader, graderClient.request(2, command(Operation.GET, "k", "")), REPLY_TIMEOUT);
-        cluster.expect(
+        Optional<KvReply> get =
+                cluster.call(graderClient, oldLeader, graderClient.request(2, command(GET, "k", "")), REPLY_TIMEOUT);
+        Text observed = get.map(reply -> Text.of("kv-tests.reply-was", describe(reply)))
+                .orElse(Text.of("kv-tests.did-not-reply"));
+        cluster.require(
                 get.isPresent() && get.get().getError() != ErrorCode.OK,
-                get.isPresent() ? Property.LINEARIZABILITY : Property.LIVENESS,
-                "n" + oldLeader + " does not know that it has been deposed. It must reply to a read with an error, but "
-                        + get.map(reply -> "the reply was " + reply.getError() + " \""
-                                        + reply.getValue().toStringUtf8() + '"')
-                                .orElse("it did not reply"));
+                get.isPresent() ? LINEARIZABILITY : LIVENESS,
+                Text.of("kv-tests.deposed-leader-reads", address(oldLeader), observed));
         cluster.healNetwork();
         cluster.awaitAllCaughtUp();
-        client.expectValue("k", "new", Property.LINEARIZABILITY, "the put of \"new\" was the last acknowledged write");
+        client.expectValue("k", "new", LINEARIZABILITY, Text.of("kv-tests.last-acknowledged-write"));
         cluster.expectLinearizable();
     }
 
@@ -335,7 +275,7 @@ final class Lab2OperationTests {
         for (int i = 1; i <= 3; i++) {
             graderClient.send(
                     cluster.address(oldLeader),
-                    graderClient.request(i, command(Operation.APPEND, "k", "lost" + i)),
+                    graderClient.request(i, command(APPEND, "k", "lost" + i)),
                     replies::add);
         }
         cluster.awaitLeader();
@@ -344,25 +284,13 @@ final class Lab2OperationTests {
         }
         cluster.rejoin(oldLeader);
         boolean replied = cluster.await(Duration.ofSeconds(3), () -> replies.size() == 3);
-        cluster.expect(
-                replied,
-                Property.LIVENESS,
-                "The deposed leader n" + oldLeader + " must reply to its 3 pending requests within 3 s after it can"
-                        + " reach the others again, but it replied"
-                        + " to "
-                        + replies.size());
-        cluster.expect(
+        cluster.require(
+                replied, LIVENESS, Text.of("kv-tests.deposed-leader-is-silent", address(oldLeader), replies.size()));
+        cluster.require(
                 replies.stream().noneMatch(reply -> reply.getError() == ErrorCode.OK),
-                Property.LINEARIZABILITY,
-                "n" + oldLeader
-                        + " must not acknowledge any of its pending commands, because a new leader has committed other"
-                        + " commands at their indices, but it replied OK. A pending request belongs to an index and a"
-                        + " term");
-        client.expectValue(
-                "k",
-                "0kept1kept2kept3kept4",
-                Property.LINEARIZABILITY,
-                "the commands on the deposed leader were never committed");
+                LINEARIZABILITY,
+                Text.of("kv-tests.deposed-leader-acknowledges", address(oldLeader)));
+        client.expectValue("k", "0kept1kept2kept3kept4", LINEARIZABILITY, Text.of("kv-tests.commands-never-committed"));
     }
 
     @Graded(step = "2A", points = 2, rules = "2A.7", runs = 10)
@@ -375,7 +303,7 @@ final class Lab2OperationTests {
             client.append("k", round + ";");
             expected.append(round).append(';');
             client.expectValue(
-                    "k", expected.toString(), Property.LINEARIZABILITY, "n" + leader + " must execute the whole log");
+                    "k", expected.toString(), LINEARIZABILITY, Text.of("kv-tests.executes-whole-log", address(leader)));
             cluster.awaitAllCaughtUp();
             cluster.isolate(leader);
             cluster.awaitLeader();
@@ -393,15 +321,10 @@ final class Lab2OperationTests {
         for (int round = 0; round < 10; round++) {
             List<PendingResult<KvResult>> pending = new ArrayList<>();
             for (int i = 0; i < clients.size(); i++) {
-                Operation operation = (i + round) % 3 == 0 ? Operation.GET : Operation.APPEND;
+                Operation operation = (i + round) % 3 == 0 ? GET : APPEND;
                 pending.add(clients.get(i).submit(command(operation, "k" + round % 2, i + "." + round + ";")));
             }
-            cluster.await(REPLY_TIMEOUT, () -> pending.stream().allMatch(PendingResult::isDone));
-            cluster.expect(
-                    pending.stream().allMatch(StoreClient::isExecuted),
-                    Property.LIVENESS,
-                    "10 concurrent clients must all get a result, because there are no faults, but some got an error"
-                            + " or no reply within 3 s");
+            awaitAll(cluster, pending, REPLY_TIMEOUT, Text.of("kv-tests.concurrent-clients-fail"));
         }
         cluster.expectLinearizable();
     }
@@ -411,17 +334,12 @@ final class Lab2OperationTests {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> graderClient = cluster.graderClient(17);
-        call(
-                cluster,
-                graderClient,
-                leader,
-                1,
-                KvCommand.newBuilder().setOperationValue(99).build());
+        KvCommand unknown = KvCommand.newBuilder().setOperationValue(99).build();
+        call(cluster, graderClient, leader, 1, unknown);
         call(cluster, graderClient, leader, 2, KvCommand.getDefaultInstance());
         StoreClient client = cluster.nonRetryingClient();
         client.put("k", "1");
-        client.expectValue(
-                "k", "1", Property.LIVENESS, "the servers must continue after a command with an unknown operation");
+        client.expectValue("k", "1", LIVENESS, Text.of("kv-tests.continues-after-invalid-command"));
         cluster.awaitAllCaughtUp();
     }
 }

@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.harness.RaftHarness.address;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
+import static io.multiraft.grader.tests.lab2.Requests.describe;
+import static io.multiraft.grader.tests.lab2.Requests.hasValue;
 import static io.multiraft.kv.KvCommands.command;
+import static io.multiraft.kv.rpc.Operation.GET;
+import static io.multiraft.kv.rpc.Operation.PUT;
 
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
@@ -16,11 +25,10 @@ import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.tests.ServerUnderTest;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
-import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.raft.ReadIndex;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -29,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Tests for linearizable reads that write nothing to the log: ReadIndex in Raft, and how the service uses it. */
 final class Lab2ReadTests {
@@ -36,13 +45,9 @@ final class Lab2ReadTests {
     private static final int NORMAL_CLOCK_PERMILLE = 1000;
     private static final int SLOW_CLOCK_PERMILLE = 50;
 
-    private static final String LEADERSHIP_RULE =
-            "ReadIndex: before you return an index, a majority must confirm your leadership with replies to requests"
-                    + " that you sent after the read had arrived (Raft dissertation, §6.4).";
+    private static final Text LEADERSHIP_RULE = Text.of("kv-tests.rule-confirm-leadership");
 
-    private static final String CURRENT_TERM_RULE =
-            "ReadIndex: before you return an index, you must have committed an entry of your own term. Only then do"
-                    + " you know which entries are committed (Raft dissertation, §6.4).";
+    private static final Text CURRENT_TERM_RULE = Text.of("kv-tests.rule-commit-own-term");
 
     // ---- ReadIndex in Raft ----------------------------------------------------------------------------------------
 
@@ -50,17 +55,16 @@ final class Lab2ReadTests {
     private static long becomeEstablishedLeader(RaftNodeUnderTest n1) {
         n1.becomeLeader();
         Optional<RaftHarness.ProposedEntry> accepted = n1.propose("x");
-        n1.expect(
+        n1.require(
                 accepted.isPresent(),
-                "Figure 2, Leaders 2: accept commands from clients.",
-                "n1, the leader, did not accept a command");
+                Text.of("kv-tests.rule-accept-commands"),
+                Text.of("kv-tests.command-not-accepted"));
         replyToAppendEntries(n1, 2, 5);
         long index = accepted.get().index();
-        n1.expect(
+        n1.require(
                 n1.lastApplied() >= index,
-                "Figure 2, Leaders 4: an entry of the current term is committed when a majority of the servers has it.",
-                "n1, the leader, did not apply its entry within 300 ms after accepting it, although all peers"
-                        + " replied to all requests");
+                Text.of("kv-tests.rule-commit-on-majority"),
+                Text.of("kv-tests.entry-not-applied"));
         n1.discardRequests();
         return index;
     }
@@ -80,23 +84,17 @@ final class Lab2ReadTests {
     private static PendingResult<ReadIndex> startRead(RaftNodeUnderTest n1) {
         PendingResult<ReadIndex> read = n1.readIndex();
         n1.run(Duration.ofMillis(2));
-        n1.expect(
-                !isReady(read),
-                Property.LINEARIZABILITY,
-                LEADERSHIP_RULE,
-                "n1 returned a read index before any peer had replied to a request that n1 sent after the read had"
-                        + " arrived");
+        n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-replies"));
         return read;
     }
 
     private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1) {
         n1.noOpsByTerm()
-                .forEach((term, count) -> n1.expect(
+                .forEach((term, count) -> n1.require(
                         count <= 1,
-                        Property.SIZE_BUDGET,
-                        "ReadIndex: reads must write nothing to the log, apart from one no-op per term.",
-                        "n1, the leader of term " + term + ", sent " + count + " different entries of this term"
-                                + " in addition to those of the proposed commands"));
+                        SIZE_BUDGET,
+                        Text.of("kv-tests.rule-one-no-op"),
+                        Text.of("kv-tests.too-many-no-ops", term, count)));
     }
 
     private static boolean isReady(PendingResult<ReadIndex> read) {
@@ -110,7 +108,7 @@ final class Lab2ReadTests {
 
     /** Waits for the next AppendEntries to {@code peer}. A successful reply to it can confirm the leadership. */
     private static Incoming<AppendEntriesRequest> awaitLeadershipCheck(RaftNodeUnderTest n1, int peer) {
-        return n1.awaitAppendEntries(peer, "an AppendEntries to confirm its leadership", request -> true);
+        return n1.awaitAppendEntries(peer, Text.of("kv-tests.confirming-request"), request -> true);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
@@ -123,23 +121,15 @@ final class Lab2ReadTests {
             n1.receiveSuccess(toN2);
         }
         replyToAppendEntries(n1, 2, 2);
-        n1.expect(
-                !isReady(read),
-                Property.LINEARIZABILITY,
-                LEADERSHIP_RULE,
-                "n1, the leader in a group of 5, returned a read index after replies from n2 only");
+        n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-majority"));
         replyToAppendEntries(n1, 2, 3);
-        n1.expect(
-                isReady(read),
-                Property.LIVENESS,
-                LEADERSHIP_RULE,
-                "n1 returned no read index, although n2 and n3 were replying to AppendEntries for the last 300 ms."
-                        + " Its result: " + read);
-        n1.expect(
+        n1.require(
+                isReady(read), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.no-read-index-with-majority", read.text()));
+        n1.require(
                 index(read) >= committed,
-                Property.LINEARIZABILITY,
-                "ReadIndex: the index must not be lower than the commitIndex at the time when the read arrived.",
-                "n1 returned the read index " + index(read) + ", although index " + committed + " was committed");
+                LINEARIZABILITY,
+                Text.of("kv-tests.rule-read-index-covers-commits"),
+                Text.of("kv-tests.read-index-too-low", index(read), committed));
         startRead(n1);
         replyToAppendEntries(n1, 2, 5);
         expectAtMostOneNoOpPerTerm(n1);
@@ -151,7 +141,7 @@ final class Lab2ReadTests {
         becomeEstablishedLeader(n1);
         List<Incoming<AppendEntriesRequest>> heartbeats = new ArrayList<>();
         for (int peer = 2; peer <= 5; peer++) {
-            heartbeats.add(n1.awaitAppendEntries(peer, "a heartbeat", request -> true));
+            heartbeats.add(n1.awaitAppendEntries(peer, Text.of("kv-tests.heartbeat"), request -> true));
         }
         PendingResult<ReadIndex> firstRead = startRead(n1);
         List<Incoming<AppendEntriesRequest>> requestsForFirstRead = new ArrayList<>();
@@ -163,35 +153,21 @@ final class Lab2ReadTests {
         n1.receiveSuccess(requestsForFirstRead.get(0));
         n1.receiveSuccess(requestsForFirstRead.get(1));
         n1.run(Duration.ofMillis(5));
-        n1.expect(
-                isReady(firstRead),
-                Property.LIVENESS,
-                LEADERSHIP_RULE,
-                "n1 returned no read index within 5 ms after n2 and n3 had confirmed its leadership");
-        n1.expect(
-                !isReady(secondRead),
-                Property.LINEARIZABILITY,
-                LEADERSHIP_RULE,
-                "n1 returned a read index for a second read, but it had received replies only to requests that it had"
-                        + " sent before this read arrived");
+        n1.require(isReady(firstRead), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.read-index-delayed"));
+        n1.require(!isReady(secondRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.second-read-joins-round"));
         // replies to earlier requests arrive after the third read; two of these replies are duplicates
         PendingResult<ReadIndex> thirdRead = startRead(n1);
         heartbeats.forEach(n1::receiveSuccess);
         requestsForFirstRead.forEach(n1::receiveSuccess);
         n1.run(Duration.ofMillis(20));
-        n1.expect(
-                !isReady(thirdRead),
-                Property.LINEARIZABILITY,
-                LEADERSHIP_RULE,
-                "n1 returned a read index, although all replies were to requests that it had sent before the read"
-                        + " arrived");
+        n1.require(
+                !isReady(thirdRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-from-old-replies"));
         replyToAppendEntries(n1, 2, 5);
-        n1.expect(
+        n1.require(
                 isReady(secondRead) && isReady(thirdRead),
-                Property.LIVENESS,
+                LIVENESS,
                 LEADERSHIP_RULE,
-                "n1 returned no read index for at least one of two reads that arrived while it was confirming its"
-                        + " leadership for an earlier read, although all peers replied to all requests");
+                Text.of("kv-tests.later-reads-not-confirmed"));
         expectAtMostOneNoOpPerTerm(n1);
     }
 
@@ -220,12 +196,11 @@ final class Lab2ReadTests {
                 AppendEntriesReply.newBuilder().setTerm(term).build();
         olderRequests.forEach(request -> n1.receiveReply(request, rejection));
         n1.run(Duration.ofMillis(20));
-        n1.expect(
+        n1.require(
                 !isReady(read),
-                Property.LINEARIZABILITY,
+                LINEARIZABILITY,
                 LEADERSHIP_RULE,
-                "n1 returned a read index in term " + term + ", although all replies were to requests of term "
-                        + oldTerm);
+                Text.of("kv-tests.read-index-from-old-term", term, oldTerm));
         expectAtMostOneNoOpPerTerm(n1);
     }
 
@@ -233,7 +208,7 @@ final class Lab2ReadTests {
     void aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         // n2 has committed both entries, but n1 only knows that the first one is committed
-        n1.appendEntries(2, 1, 0, 0, 1, entry(1, "known"), entry(1, "not known"));
+        n1.appendEntries(2, 1, 0, 0, 1, entry(1, "known"), entry(1, String.join(" ", "not", "known")));
         n1.becomeLeader();
         PendingResult<ReadIndex> read = n1.readIndex();
         for (int i = 0; i < 10; i++) {
@@ -243,26 +218,24 @@ final class Lab2ReadTests {
                 n1.pollAppendEntries(peer, request -> request.getEntriesCount() == 0 && request.getPrevLogIndex() <= 2)
                         .ifPresent(n1::receiveSuccess);
             }
-            n1.expect(
+            n1.require(
                     !isReady(read),
-                    Property.LINEARIZABILITY,
+                    LINEARIZABILITY,
                     CURRENT_TERM_RULE,
-                    "n1 returned the read index " + index(read)
-                            + " before any follower had acknowledged an entry of its new term");
+                    Text.of("kv-tests.read-index-before-own-commit", index(read)));
         }
         n1.discardRequests();
         replyToAppendEntries(n1, 2, 5);
-        n1.expect(
+        n1.require(
                 isReady(read),
-                Property.LIVENESS,
-                CURRENT_TERM_RULE + " If no client sends a command, append a no-op.",
-                "n1 returned no read index, although all peers replied to all requests. Its result: " + read);
-        n1.expect(
+                LIVENESS,
+                Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
+                Text.of("kv-tests.no-read-index-in-new-term", read.text()));
+        n1.require(
                 index(read) >= 2,
-                Property.LINEARIZABILITY,
+                LINEARIZABILITY,
                 CURRENT_TERM_RULE,
-                "n1 returned the read index " + index(read)
-                        + ", although an earlier leader may have committed index 2");
+                Text.of("kv-tests.read-index-omits-entry", index(read)));
         startRead(n1);
         replyToAppendEntries(n1, 2, 5);
         expectAtMostOneNoOpPerTerm(n1);
@@ -274,32 +247,31 @@ final class Lab2ReadTests {
         n1.appendEntries(3, 1, 0, 0, 0); // a heartbeat from n3, the leader of term 1
         PendingResult<ReadIndex> atFollower = n1.readIndex();
         n1.run(Duration.ofMillis(20));
-        n1.expect(
+        n1.require(
                 atFollower.result().equals(Optional.of(new ReadIndex.NotLeader(Optional.of(new Address("n3"))))),
-                Property.LIVENESS,
-                "ReadIndex: a follower must return NotLeader with the current leader as hint.",
-                "n1, a follower of n3, returned " + atFollower);
+                LIVENESS,
+                Text.of("kv-tests.rule-follower-rejects-reads"),
+                Text.of("kv-tests.follower-returned", atFollower.text()));
         long term = n1.becomeLeader();
         PendingResult<ReadIndex> waiting = n1.readIndex();
         n1.run(Duration.ofMillis(20));
         n1.appendEntries(4, term + 1, 0, 0, 0);
         n1.run(Duration.ofMillis(20));
-        n1.expect(
+        n1.require(
                 waiting.result().orElse(null) instanceof ReadIndex.NotLeader,
-                isReady(waiting) ? Property.LINEARIZABILITY : Property.LIVENESS,
-                "ReadIndex: a leader that steps down must return NotLeader for all pending reads.",
-                "n1 received a heartbeat from n4, the leader of term " + (term + 1) + ", and returned " + waiting
-                        + " for a pending read");
+                isReady(waiting) ? LINEARIZABILITY : LIVENESS,
+                Text.of("kv-tests.rule-deposed-leader-rejects-reads"),
+                Text.of("kv-tests.deposed-leader-returned", term + 1, waiting.text()));
 
         RaftNodeUnderTest single = trial.nodeWithScriptedPeers(1);
         single.run(Duration.ofSeconds(1));
         PendingResult<ReadIndex> read = single.readIndex();
         single.run(Duration.ofMillis(100));
-        single.expect(
+        single.require(
                 isReady(read),
-                Property.LIVENESS,
-                "ReadIndex: in a group of one, the leader alone is a majority.",
-                "n1, the only server of its group, returned " + read);
+                LIVENESS,
+                Text.of("kv-tests.rule-single-server-majority"),
+                Text.of("kv-tests.single-server-returned", read.text()));
     }
 
     // ---- reads in the service -------------------------------------------------------------------------------------
@@ -307,60 +279,34 @@ final class Lab2ReadTests {
     @Graded(step = "2D", points = 1, rules = "2D.5", runs = 3)
     void aReadWaitsUntilItsReadIndexIsApplied(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft();
-        PendingResult<KvReply> first = n1.doCommand(command(Operation.PUT, "k", "1"));
+        PendingResult<KvReply> first = n1.doCommand(command(PUT, "k", "1"));
         n1.run(Duration.ofMillis(5));
         n1.applyNext(1);
-        n1.expect(
-                first.result().isPresent(),
-                Property.LIVENESS,
-                "The server must reply to a command as soon as it is applied, but it did not reply");
-        n1.doCommand(command(Operation.PUT, "k", "2"));
+        n1.require(first.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
+        n1.doCommand(command(PUT, "k", "2"));
         n1.run(Duration.ofMillis(5));
-        n1.doCommand(command(Operation.PUT, "k", "3"));
-        PendingResult<KvReply> read = n1.doCommand(command(Operation.GET, "k", ""));
-        PendingResult<KvReply> another = n1.doCommand(command(Operation.GET, "k", ""));
+        n1.doCommand(command(PUT, "k", "3"));
+        PendingResult<KvReply> read = n1.doCommand(command(GET, "k", ""));
+        PendingResult<KvReply> another = n1.doCommand(command(GET, "k", ""));
         n1.run(Duration.ofMillis(5));
         n1.confirmLeadership();
         n1.confirmLeadership(); // the server may request the read index for the second read only now
-        n1.expect(
-                read.result().isEmpty(),
-                Property.LINEARIZABILITY,
-                "A read with read index 3 must wait, because only index 1 is applied, but the reply was "
-                        + read.result()
-                                .map(reply -> reply.getError() + " \""
-                                        + reply.getValue().toStringUtf8())
-                                .orElse("")
-                        + '"');
+        String early = read.result().map(Requests::describe).orElse("");
+        n1.require(!read.isDone(), LINEARIZABILITY, Text.of("kv-tests.read-two-entries-early", early));
         n1.applyNext(1);
-        n1.expect(
-                read.result().isEmpty(),
-                Property.LINEARIZABILITY,
-                "A read with read index 3 must wait, because only index 2 is applied, but the server replied");
+        n1.require(read.result().isEmpty(), LINEARIZABILITY, Text.of("kv-tests.read-one-entry-early"));
         n1.applyNext(1);
-        n1.expect(
-                read.result().isPresent()
-                        && read.result().get().getValue().toStringUtf8().equals("3"),
-                read.result().isPresent() ? Property.LINEARIZABILITY : Property.LIVENESS,
-                "Two reads wait for index 3. The first one must return \"3\" as soon as index 3 is applied, but "
-                        + read.result()
-                                .map(reply -> "it returned " + reply.getError() + " \""
-                                        + reply.getValue().toStringUtf8() + '"')
-                                .orElse("there was no reply"));
-        n1.expect(
-                another.result().isPresent(),
-                Property.LIVENESS,
-                "The server must reply to all reads that wait for index 3 as soon as this index is applied, but one of"
-                        + " them got no reply");
+        n1.require(read.isDone(), LIVENESS, Text.of("kv-tests.no-read-when-applied"));
+        KvReply reply = read.result().get();
+        Text facts = Text.of("kv-tests.wrong-read-when-applied", describe(reply));
+        n1.require(reply.getValue().toStringUtf8().equals("3"), LINEARIZABILITY, facts);
+        n1.require(another.result().isPresent(), LIVENESS, Text.of("kv-tests.waiting-read-forgotten"));
         n1.appendNoOp();
-        PendingResult<KvReply> last = n1.doCommand(command(Operation.GET, "k", ""));
+        PendingResult<KvReply> last = n1.doCommand(command(GET, "k", ""));
         n1.run(Duration.ofMillis(5));
         n1.confirmLeadership();
         n1.applyNext(1);
-        n1.expect(
-                last.result().isPresent(),
-                Property.LIVENESS,
-                "The server must reply to a read with read index 4 when the no-op at index 4 is applied, but it did"
-                        + " not reply");
+        n1.require(last.result().isPresent(), LIVENESS, Text.of("kv-tests.read-not-run-after-no-op"));
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.6", runs = 3)
@@ -375,43 +321,29 @@ final class Lab2ReadTests {
         long bytes = cluster.raftStateBytes(leader);
         Duration begin = cluster.now();
         for (int i = 0; i < 50; i++) {
-            client.expectValue("k", "1", Property.LINEARIZABILITY, "it was put last");
+            client.expectValue("k", "1", LINEARIZABILITY, Text.of("kv-tests.put-last"));
         }
         long millis = cluster.now().minus(begin).toMillis() / 50;
-        cluster.expect(
-                cluster.commitIndex() == committed && cluster.raftStateBytes(leader) == bytes,
-                Property.SIZE_BUDGET,
-                "Reads must write nothing to the log, but during 50 reads the commit index went from "
-                        + committed + " to "
-                        + cluster.commitIndex() + ", and the size of the log of n" + leader + " from " + bytes + " to "
-                        + cluster.raftStateBytes(leader) + " bytes");
-        cluster.expect(
-                millis <= 20,
-                Property.RPC_BUDGET,
-                "A read takes one round trip to the leader and one to its followers. It may take at most 20 ms, but it"
-                        + " took "
-                        + millis + " ms on average. Does it wait for the next heartbeat?");
-        List<StoreClient> readers = new ArrayList<>();
-        for (int i = 0; i < CONCURRENT_READS; i++) {
-            readers.add(cluster.nonRetryingClient());
-        }
+        long laterIndex = cluster.commitIndex();
+        long laterBytes = cluster.raftStateBytes(leader);
+        Text growth =
+                Text.of("kv-tests.log-grows-with-reads", committed, laterIndex, address(leader), bytes, laterBytes);
+        cluster.require(laterIndex == committed && laterBytes == bytes, SIZE_BUDGET, growth);
+        cluster.require(millis <= 20, RPC_BUDGET, Text.of("kv-tests.slow-reads", millis));
+        List<StoreClient> readers = Stream.generate(cluster::nonRetryingClient)
+                .limit(CONCURRENT_READS)
+                .toList();
         long requestsBefore = cluster.requestsSent();
         List<PendingResult<KvResult>> pending = new ArrayList<>();
-        readers.forEach(reader -> pending.add(reader.submit(command(Operation.GET, "k", ""))));
-        cluster.await(Duration.ofSeconds(2), () -> pending.stream().allMatch(PendingResult::isDone));
+        readers.forEach(reader -> pending.add(reader.submit(command(GET, "k", ""))));
+        awaitAll(cluster, pending, Duration.ofSeconds(2), Text.of("kv-tests.concurrent-reads-fail", CONCURRENT_READS));
         long sentByServers = cluster.requestsSent() - requestsBefore;
         // for each read, 3 requests to each of the 2 followers, and one more as a margin
         long maxSentByServers = CONCURRENT_READS * (2 * 3 + 1);
-        cluster.expect(
-                pending.stream().allMatch(StoreClient::isExecuted),
-                Property.LIVENESS,
-                CONCURRENT_READS + " concurrent reads must all get a result, because there are no faults, but some"
-                        + " got an error or no reply within 2 s");
-        cluster.expect(
+        cluster.require(
                 sentByServers <= maxSentByServers,
-                Property.RPC_BUDGET,
-                "For " + CONCURRENT_READS + " concurrent reads, 3 servers may send at most " + maxSentByServers
-                        + " requests, but they sent " + sentByServers);
+                RPC_BUDGET,
+                Text.of("kv-tests.too-many-requests-for-reads", CONCURRENT_READS, maxSentByServers, sentByServers));
         cluster.expectReadsConfirmed();
     }
 
@@ -423,7 +355,7 @@ final class Lab2ReadTests {
         for (int round = 1; round <= 4; round++) {
             int oldLeader = cluster.awaitLeader();
             String oldValue = Integer.toString(round - 1);
-            client.expectValue("k", oldValue, Property.LINEARIZABILITY, "it was put last");
+            client.expectValue("k", oldValue, LINEARIZABILITY, Text.of("kv-tests.put-last"));
             // this client sends its requests only to the old leader
             GraderClient<KvRequest> directClient = cluster.graderClient(50 + round);
             List<KvReply> replies = new ArrayList<>();
@@ -435,12 +367,10 @@ final class Lab2ReadTests {
                 cluster.isolate(oldLeader);
             }
             // this read is pending while another leader is elected; its reply may contain the old value, and is ignored
-            directClient.send(
-                    cluster.address(oldLeader), directClient.request(1, command(Operation.GET, "k", "")), reply -> {});
+            directClient.send(cluster.address(oldLeader), directClient.request(1, command(GET, "k", "")), reply -> {});
             cluster.awaitLeader();
             client.put("k", Integer.toString(round));
-            directClient.send(
-                    cluster.address(oldLeader), directClient.request(2, command(Operation.GET, "k", "")), replies::add);
+            directClient.send(cluster.address(oldLeader), directClient.request(2, command(GET, "k", "")), replies::add);
             cluster.runMillis(200);
             if (pause) {
                 cluster.setPaused(oldLeader, false);
@@ -449,27 +379,18 @@ final class Lab2ReadTests {
                 cluster.rejoin(oldLeader);
             }
             cluster.runMillis(1_500);
-            cluster.expect(
-                    replies.stream()
-                            .noneMatch(reply -> reply.getError() == ErrorCode.OK
-                                    && reply.getValue().toStringUtf8().equals(oldValue)),
-                    Property.LINEARIZABILITY,
-                    "A read that was sent after the put of \"" + round + "\" must return \"" + round
-                            + "\" or an error, but n" + oldLeader + ", the previous leader, which was "
-                            + (pause ? "paused" : "isolated and had a slow clock") + ", returned \"" + oldValue
-                            + '"');
+            Text state = pause ? Text.of("kv-tests.paused") : Text.of("kv-tests.slow-clock");
+            Text facts = Text.of("kv-tests.stale-read", round, address(oldLeader), state, oldValue);
+            cluster.require(replies.stream().noneMatch(reply -> hasValue(reply, oldValue)), LINEARIZABILITY, facts);
             cluster.awaitAllCaughtUp();
         }
         StoreClient reader = cluster.retryingClient();
         long committed = cluster.commitIndex();
         for (int i = 0; i < 20; i++) {
-            reader.expectValue("k", "4", Property.LINEARIZABILITY, "it was put last");
+            reader.expectValue("k", "4", LINEARIZABILITY, Text.of("kv-tests.put-last"));
         }
         long newEntries = cluster.commitIndex() - committed;
-        cluster.expect(
-                newEntries < 10,
-                Property.SIZE_BUDGET,
-                "Reads must write nothing to the log, but " + newEntries + " entries were committed during 20 reads");
+        cluster.require(newEntries < 10, SIZE_BUDGET, Text.of("kv-tests.entries-for-reads", newEntries));
         cluster.expectReadsConfirmed();
     }
 }

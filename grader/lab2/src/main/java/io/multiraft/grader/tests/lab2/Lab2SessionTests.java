@@ -1,59 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.tests.lab2.Requests.REPLY_TIMEOUT;
+import static io.multiraft.grader.tests.lab2.Requests.call;
+import static io.multiraft.grader.tests.lab2.Requests.describe;
+import static io.multiraft.grader.tests.lab2.Requests.hasValue;
 import static io.multiraft.kv.KvCommands.command;
+import static io.multiraft.kv.rpc.Operation.APPEND;
+import static io.multiraft.kv.rpc.Operation.DELETE;
+import static io.multiraft.kv.rpc.Operation.GET;
+import static io.multiraft.kv.rpc.Operation.PUT;
 
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ServerUnderTest;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
-import io.multiraft.kv.rpc.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Tests for exactly-once execution on the servers: duplicate and late commands, and clients with similar ids. */
 final class Lab2SessionTests {
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
-    private static KvReply call(
-            KvCluster cluster, GraderClient<KvRequest> graderClient, int server, KvRequest request) {
-        Optional<KvReply> reply = cluster.call(graderClient, server, request, REPLY_TIMEOUT);
-        cluster.expect(
-                reply.isPresent(),
-                Property.LIVENESS,
-                "n" + server + " must reply to each request within " + REPLY_TIMEOUT.toMillis() + " ms, but it did not"
-                        + " reply");
-        return reply.get();
-    }
-
-    private static void expectOk(KvCluster cluster, KvReply reply, String request) {
-        cluster.expect(
+    private static void expectOk(KvCluster cluster, KvReply reply, Text request) {
+        cluster.require(
                 reply.getError() == ErrorCode.OK,
-                Property.EXACTLY_ONCE,
-                "The reply to " + request + " must be OK, but it was " + reply.getError());
+                EXACTLY_ONCE,
+                Text.of("kv-tests.reply-not-ok", request, reply.getError()));
     }
 
     /** Reads {@code key} with a new client, and checks the value. */
-    private static void expectValue(KvCluster cluster, int server, String key, String expected, String why) {
+    private static void expectValue(KvCluster cluster, int server, String key, String expected, Text why) {
         GraderClient<KvRequest> reader = cluster.graderClient(cluster.random().nextLong());
-        KvReply reply = call(cluster, reader, server, reader.request(1, command(Operation.GET, key, "")));
-        cluster.expect(
-                reply.getError() == ErrorCode.OK
-                        && reply.getValue().toStringUtf8().equals(expected),
-                Property.EXACTLY_ONCE,
-                "Key " + key + " must have the value \"" + expected + "\", because " + why + ", but the reply to a"
-                        + " read was "
-                        + reply.getError() + " \"" + reply.getValue().toStringUtf8() + '"');
+        KvReply reply = call(cluster, reader, server, 1, command(GET, key, ""));
+        boolean isRight = hasValue(reply, expected);
+        cluster.require(isRight, EXACTLY_ONCE, Text.of("kv-tests.wrong-value", key, expected, why, describe(reply)));
     }
 
     /**
@@ -61,119 +54,101 @@ final class Lab2SessionTests {
      * server that has no sessions, and recognises duplicates by their content, would pass the other checks.
      */
     private static void expectEqualCommandTakesEffect(
-            KvCluster cluster, GraderClient<KvRequest> graderClient, KvRequest append, String valueBefore) {
+            KvCluster cluster, GraderClient<KvRequest> client, KvRequest append, String valueBefore) {
         KvCommand command = append.getCommand();
         int leader = cluster.awaitLeader();
-        KvReply reply = call(cluster, graderClient, leader, graderClient.request(append.getSequence() + 1, command));
-        expectOk(cluster, reply, "an append with a new sequence number");
-        expectValue(
-                cluster,
-                leader,
-                command.getKey().toStringUtf8(),
-                valueBefore + command.getValue().toStringUtf8(),
-                "the last append has a new sequence number, so it is not a duplicate of the equal append before it");
+        KvReply reply = call(cluster, client, leader, append.getSequence() + 1, command);
+        expectOk(cluster, reply, Text.of("kv-tests.new-append"));
+        String value = valueBefore + command.getValue().toStringUtf8();
+        expectValue(cluster, leader, command.getKey().toStringUtf8(), value, Text.of("kv-tests.equal-append-is-new"));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.1 2B.3", runs = 5)
     void aDuplicateCommandGetsTheSameReplyAndIsNotExecutedAgain(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
-        GraderClient<KvRequest> graderClient = cluster.graderClient(21);
-        KvRequest append = graderClient.request(1, command(Operation.APPEND, "k", "a"));
+        GraderClient<KvRequest> client = cluster.graderClient(21);
+        KvRequest append = client.request(1, command(APPEND, "k", "a"));
         for (int i = 0; i < 3; i++) {
-            expectOk(cluster, call(cluster, graderClient, leader, append), "an append, also if it is a duplicate,");
+            expectOk(cluster, call(cluster, client, leader, append), Text.of("kv-tests.append-or-duplicate"));
         }
-        expectValue(cluster, leader, "k", "a", "the same append was sent three times");
+        expectValue(cluster, leader, "k", "a", Text.of("kv-tests.sent-three-times"));
 
-        KvRequest delete = graderClient.request(2, command(Operation.DELETE, "k", ""));
-        expectOk(cluster, call(cluster, graderClient, leader, delete), "a delete");
-        expectOk(cluster, call(cluster, graderClient, leader, delete), "a duplicate of a delete that was executed");
+        KvRequest delete = client.request(2, command(DELETE, "k", ""));
+        expectOk(cluster, call(cluster, client, leader, delete), Text.of("kv-tests.a-delete"));
+        expectOk(cluster, call(cluster, client, leader, delete), Text.of("kv-tests.duplicate-delete"));
 
-        KvRequest put = graderClient.request(3, command(Operation.PUT, "k", "mine"));
-        call(cluster, graderClient, leader, put);
+        KvRequest put = client.request(3, command(PUT, "k", "mine"));
+        call(cluster, client, leader, put);
         GraderClient<KvRequest> other = cluster.graderClient(22);
-        call(cluster, other, leader, other.request(1, command(Operation.PUT, "k", "theirs")));
-        call(cluster, graderClient, leader, put);
-        expectValue(cluster, leader, "k", "theirs", "the later put of \"mine\" was a duplicate of the first one");
+        call(cluster, other, leader, 1, command(PUT, "k", "theirs"));
+        call(cluster, client, leader, put);
+        expectValue(cluster, leader, "k", "theirs", Text.of("kv-tests.duplicate-put"));
 
         // a duplicate of a command that has failed gets the same error again
-        KvRequest earlyDelete = graderClient.request(4, command(Operation.DELETE, "late", ""));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, graderClient, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
-        call(cluster, other, leader, other.request(2, command(Operation.PUT, "late", "here")));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, graderClient, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
-        expectValue(
-                cluster,
-                leader,
-                "late",
-                "here",
-                "the delete was executed with the result NO_SUCH_KEY before the put, and must not be executed again");
+        KvRequest earlyDelete = client.request(4, command(DELETE, "late", ""));
+        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
+        call(cluster, other, leader, 2, command(PUT, "late", "here"));
+        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
+        expectValue(cluster, leader, "late", "here", Text.of("kv-tests.failed-delete-repeated"));
         String moreThanHalf = "v".repeat(KvLimits.DEFAULT.maxValueBytes() / 2 + 1);
-        call(cluster, other, leader, other.request(3, command(Operation.PUT, "big", moreThanHalf)));
-        KvRequest tooMuch = graderClient.request(5, command(Operation.APPEND, "big", moreThanHalf));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, graderClient, leader, tooMuch), ErrorCode.TOO_LARGE);
-        call(cluster, other, leader, other.request(4, command(Operation.PUT, "big", "short")));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, graderClient, leader, tooMuch), ErrorCode.TOO_LARGE);
-        expectValue(
-                cluster,
-                leader,
-                "big",
-                "short",
-                "the append was executed with the result TOO_LARGE before the put, and must not be executed again");
+        call(cluster, other, leader, 3, command(PUT, "big", moreThanHalf));
+        KvRequest tooMuch = client.request(5, command(APPEND, "big", moreThanHalf));
+        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE);
+        call(cluster, other, leader, 4, command(PUT, "big", "short"));
+        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE);
+        expectValue(cluster, leader, "big", "short", Text.of("kv-tests.failed-append-repeated"));
     }
 
     private static void expectErrorAlsoForDuplicate(KvCluster cluster, KvReply reply, ErrorCode error) {
-        cluster.expect(
+        cluster.require(
                 reply.getError() == error,
-                Property.EXACTLY_ONCE,
-                "A command must have the result " + error
-                        + ", and a duplicate of it must get the same reply, but the reply was " + reply.getError());
+                EXACTLY_ONCE,
+                Text.of("kv-tests.error-not-repeated", error, reply.getError()));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)
     void aCommandThatIsInTheLogTwiceTakesEffectOnce(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
-        GraderClient<KvRequest> graderClient = cluster.graderClient(23);
+        GraderClient<KvRequest> client = cluster.graderClient(23);
         List<KvReply> replies = new ArrayList<>();
-        KvRequest append = graderClient.request(1, command(Operation.APPEND, "k", "a"));
+        KvRequest append = client.request(1, command(APPEND, "k", "a"));
         for (int i = 0; i < 4; i++) {
-            graderClient.send(cluster.address(leader), append, replies::add);
+            client.send(cluster.address(leader), append, replies::add);
         }
         cluster.await(REPLY_TIMEOUT, () -> replies.size() == 4);
-        expectValue(cluster, leader, "k", "a", "one append was sent four times, before its first copy was committed");
-        cluster.expect(
-                !replies.isEmpty() && replies.stream().allMatch(reply -> reply.getError() == ErrorCode.OK),
-                Property.EXACTLY_ONCE,
-                "The reply to each copy of an executed command must be OK, but the replies were "
-                        + replies.stream().map(KvReply::getError).toList());
-        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
+        expectValue(cluster, leader, "k", "a", Text.of("kv-tests.copies-before-commit"));
+        List<ErrorCode> errors = replies.stream().map(KvReply::getError).toList();
+        boolean areOk = !errors.isEmpty() && errors.stream().allMatch(ErrorCode.OK::equals);
+        cluster.require(areOk, EXACTLY_ONCE, Text.of("kv-tests.copy-not-ok", errors));
+        expectEqualCommandTakesEffect(cluster, client, append, "a");
         cluster.awaitAllCaughtUp();
     }
 
     @Graded(step = "2B", points = 3, runs = 20)
     void aRetryOnANewLeaderTakesEffectOnce(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
-        GraderClient<KvRequest> graderClient = cluster.graderClient(25);
+        GraderClient<KvRequest> client = cluster.graderClient(25);
         StringBuilder expected = new StringBuilder();
         for (int round = 1; round <= 4; round++) {
             int leader = cluster.awaitLeader();
-            KvRequest append = graderClient.request(2L * round - 1, command(Operation.APPEND, "k", round + ";"));
+            KvRequest append = client.request(2L * round - 1, command(APPEND, "k", round + ";"));
             expected.append(round).append(';');
             // when the leader is isolated, the append may be committed, be in some logs only, or not have arrived yet
-            graderClient.send(cluster.address(leader), append, reply -> {});
+            client.send(cluster.address(leader), append, reply -> {});
             cluster.runMillis(cluster.random().nextInt(6));
             cluster.isolate(leader);
             int next = cluster.awaitLeader();
-            expectOk(cluster, call(cluster, graderClient, next, append), "the retry on the new leader n" + next);
+            expectOk(
+                    cluster,
+                    call(cluster, client, next, append),
+                    Text.of("kv-tests.retry-on-new-leader", address(next)));
             cluster.rejoin(leader);
             cluster.awaitAllCaughtUp();
             expectValue(
-                    cluster,
-                    cluster.awaitLeader(),
-                    "k",
-                    expected.toString(),
-                    "each append must take effect exactly once");
-            expectEqualCommandTakesEffect(cluster, graderClient, append, expected.toString());
+                    cluster, cluster.awaitLeader(), "k", expected.toString(), Text.of("kv-tests.once-across-leaders"));
+            expectEqualCommandTakesEffect(cluster, client, append, expected.toString());
             expected.append(round).append(';');
         }
     }
@@ -182,20 +157,16 @@ final class Lab2SessionTests {
     void aCommandWithALowerSequenceNumberThanTheLastOneIsNotExecuted(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
-        GraderClient<KvRequest> graderClient = cluster.graderClient(27);
-        call(cluster, graderClient, leader, graderClient.request(5, command(Operation.PUT, "k", "five")));
-        KvReply late =
-                call(cluster, graderClient, leader, graderClient.request(4, command(Operation.PUT, "k", "four")));
-        cluster.expect(
-                late.getError() != ErrorCode.OK,
-                Property.EXACTLY_ONCE,
-                "Command 4 of a client must not be executed or acknowledged after its command 5, but the reply was OK");
-        expectValue(cluster, leader, "k", "five", "command 4 arrived after command 5");
+        GraderClient<KvRequest> client = cluster.graderClient(27);
+        call(cluster, client, leader, 5, command(PUT, "k", "five"));
+        KvReply late = call(cluster, client, leader, 4, command(PUT, "k", "four"));
+        cluster.require(late.getError() != ErrorCode.OK, EXACTLY_ONCE, Text.of("kv-tests.older-command-acknowledged"));
+        expectValue(cluster, leader, "k", "five", Text.of("kv-tests.older-command-executed"));
         expectOk(
                 cluster,
-                call(cluster, graderClient, leader, graderClient.request(9, command(Operation.APPEND, "k", "!"))),
-                "command 9, which follows command 5,");
-        expectValue(cluster, leader, "k", "five!", "a client may skip sequence numbers");
+                call(cluster, client, leader, 9, command(APPEND, "k", "!")),
+                Text.of("kv-tests.command-after-gap"));
+        expectValue(cluster, leader, "k", "five!", Text.of("kv-tests.may-skip-numbers"));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.6", runs = 3)
@@ -207,39 +178,35 @@ final class Lab2SessionTests {
         StringBuilder expected = new StringBuilder();
         for (long sequence : sequences) {
             for (long id : ids) {
-                GraderClient<KvRequest> graderClient = cluster.graderClient(id);
+                GraderClient<KvRequest> client = cluster.graderClient(id);
                 String token = id + "." + sequence + ";";
-                KvRequest append = graderClient.request(sequence, command(Operation.APPEND, "k", token));
-                expectOk(
-                        cluster,
-                        call(cluster, graderClient, leader, append),
-                        "command " + sequence + " of client " + id);
-                expectOk(
-                        cluster,
-                        call(cluster, graderClient, leader, append),
-                        "a duplicate of command " + sequence + " of client " + id);
+                KvRequest append = client.request(sequence, command(APPEND, "k", token));
+                KvReply first = call(cluster, client, leader, append);
+                expectOk(cluster, first, Text.of("kv-tests.command-with-long-numbers", sequence, id));
+                KvReply second = call(cluster, client, leader, append);
+                expectOk(cluster, second, Text.of("kv-tests.duplicate-with-long-numbers", sequence, id));
                 expected.append(token);
             }
         }
-        expectValue(cluster, leader, "k", expected.toString(), "each append was sent twice and must take effect once");
-        GraderClient<KvRequest> graderClient = cluster.graderClient(2);
-        KvRequest append = graderClient.request(1, command(Operation.APPEND, "other", "a"));
-        call(cluster, graderClient, leader, append);
-        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
+        expectValue(cluster, leader, "k", expected.toString(), Text.of("kv-tests.once-with-long-numbers"));
+        GraderClient<KvRequest> client = cluster.graderClient(2);
+        KvRequest append = client.request(1, command(APPEND, "other", "a"));
+        call(cluster, client, leader, append);
+        expectEqualCommandTakesEffect(cluster, client, append, "a");
     }
 
     @Graded(step = "2B", points = 3, rules = "2B.4", runs = 2)
     void aVeryLateDuplicateHasNoEffect(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
-        GraderClient<KvRequest> graderClient = cluster.graderClient(31);
-        KvRequest append = graderClient.request(1, command(Operation.APPEND, "k", "a"));
-        call(cluster, graderClient, leader, append);
+        GraderClient<KvRequest> client = cluster.graderClient(31);
+        KvRequest append = client.request(1, command(APPEND, "k", "a"));
+        call(cluster, client, leader, append);
         List<KvReply> replies = new ArrayList<>();
         int otherClients = 2_500;
         for (int i = 0; i < otherClients; i++) {
             GraderClient<KvRequest> other = cluster.graderClient(1_000 + i);
-            KvCommand command = command(Operation.PUT, "other" + i % 10, "x");
+            KvCommand command = command(PUT, "other" + i % 10, "x");
             other.send(cluster.address(cluster.leaderOrElse(leader)), other.request(1, command), replies::add);
             if (i % 50 == 0) {
                 cluster.runMillis(10);
@@ -247,107 +214,73 @@ final class Lab2SessionTests {
         }
         cluster.await(Duration.ofSeconds(20), () -> replies.size() == otherClients);
         cluster.run(Duration.ofMinutes(6));
-        KvReply late = call(cluster, graderClient, cluster.awaitLeader(), append);
-        expectOk(
-                cluster,
-                late,
-                "a duplicate of a client's last command, 6 minutes and " + otherClients
-                        + " commands of other clients later,");
-        expectValue(cluster, cluster.awaitLeader(), "k", "a", "the second append was a very late duplicate");
-        expectEqualCommandTakesEffect(cluster, graderClient, append, "a");
+        KvReply late = call(cluster, client, cluster.awaitLeader(), append);
+        expectOk(cluster, late, Text.of("kv-tests.very-late-duplicate", otherClients));
+        expectValue(cluster, cluster.awaitLeader(), "k", "a", Text.of("kv-tests.very-late-append"));
+        expectEqualCommandTakesEffect(cluster, client, append, "a");
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.7 2B.8 2B.9 2B.10 2B.11", runs = 2)
     void sessionsHaveScopesAndCanBeCopiedAndDropped(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft(new ScopedSessionStore());
         for (int i = 1; i <= 2; i++) {
-            expectReply(
-                    n1,
-                    n1.propose(command(Operation.APPEND, "0/own", "x")),
-                    "x".repeat(i),
-                    "a command that the server itself proposes has no client, and must be executed each time it is"
-                            + " committed");
+            Text why = Text.of("kv-tests.internal-command-repeats");
+            expectReply(n1, n1.propose(command(APPEND, "0/own", "x")), "x".repeat(i), why);
         }
-        String once =
-                "a command of a client must be executed once in each scope, and a duplicate must get the recorded reply";
-        expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "a")), "a", once);
-        expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "a")), "a", once);
-        expectReply(
-                n1,
-                n1.doCommand(1, command(Operation.APPEND, "2/k", "b")),
-                "b",
-                "a client must have a session in each scope");
-        expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "a")), "a", once);
+        Text once = Text.of("kv-tests.once-in-each-scope");
+        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
+        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
+        expectReply(n1, n1.doCommand(1, command(APPEND, "2/k", "b")), "b", Text.of("kv-tests.session-in-each-scope"));
+        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
 
-        String notRecorded =
-                "a command whose result is not recorded in the session must be executed again when it is retried";
-        expectReply(
-                n1,
-                n1.propose(command(Operation.PUT, "1/closed", "yes")),
-                "yes",
-                "the server's own put must be executed");
-        expectReply(n1, n1.doCommand(2, command(Operation.APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
-        expectReply(n1, n1.doCommand(2, command(Operation.APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
-        expectReply(
-                n1,
-                n1.propose(command(Operation.DELETE, "1/closed", "")),
-                "",
-                "the server's own delete must be executed");
-        expectReply(n1, n1.doCommand(2, command(Operation.APPEND, "1/k", "c")), "ac", notRecorded);
+        Text notRecorded = Text.of("kv-tests.not-recorded");
+        expectReply(n1, n1.propose(command(PUT, "1/closed", "yes")), "yes", Text.of("kv-tests.internal-put"));
+        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
+        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
+        expectReply(n1, n1.propose(command(DELETE, "1/closed", "")), "", Text.of("kv-tests.internal-delete"));
+        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), "ac", notRecorded);
 
-        String merged =
-                "a session that is merged from another scope must be used, unless the client has a newer one here";
-        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", "the application can copy sessions");
-        expectReply(n1, n1.doCommand(2, command(Operation.APPEND, "3/k", "c")), "ac", merged);
-        expectReply(n1, n1.doCommand(5, command(Operation.APPEND, "3/k", "d")), "d", merged);
-        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", "the application can copy sessions");
-        expectReply(n1, n1.doCommand(5, command(Operation.APPEND, "3/k", "d")), "d", merged);
+        Text merged = Text.of("kv-tests.merged-session");
+        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", Text.of("kv-tests.can-copy-sessions"));
+        expectReply(n1, n1.doCommand(2, command(APPEND, "3/k", "c")), "ac", merged);
+        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", merged);
+        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", Text.of("kv-tests.can-copy-sessions"));
+        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", merged);
 
-        String dropped = "dropSessions must remove the sessions of one scope only";
-        expectReply(n1, n1.propose(ScopedSessionStore.dropSessions(1)), "", "the application can drop sessions");
-        expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "1/k", "e")), "ace", dropped);
-        expectReply(n1, n1.doCommand(5, command(Operation.APPEND, "3/k", "d")), "d", dropped);
-        expectReply(n1, n1.doCommand(1, command(Operation.APPEND, "2/k", "b")), "b", dropped);
+        Text dropped = Text.of("kv-tests.drop-one-scope");
+        expectReply(n1, n1.propose(ScopedSessionStore.dropSessions(1)), "", Text.of("kv-tests.can-drop-sessions"));
+        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "e")), "ace", dropped);
+        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", dropped);
+        expectReply(n1, n1.doCommand(1, command(APPEND, "2/k", "b")), "b", dropped);
     }
 
     /** Applies the next entry, and checks the reply to its command. */
-    private static void expectReply(ServerUnderTest n1, PendingResult<KvReply> pending, String expected, String why) {
+    private static void expectReply(ServerUnderTest n1, PendingResult<KvReply> pending, String expected, Text why) {
         n1.run(Duration.ofMillis(5));
         n1.applyNext(1);
-        n1.expect(
-                pending.result().isPresent(),
-                Property.LIVENESS,
-                "The server must reply to a command as soon as it is applied, but it did not reply");
-        String actual = pending.result().get().getValue().toStringUtf8();
-        n1.expect(
-                pending.result().get().getError() == ErrorCode.OK && actual.equals(expected),
-                Property.EXACTLY_ONCE,
-                "The reply must be \"" + expected + "\", because " + why + ", but it was "
-                        + pending.result().get().getError() + " \"" + actual + '"');
+        n1.require(pending.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
+        KvReply reply = pending.result().get();
+        boolean isRight = hasValue(reply, expected);
+        n1.require(isRight, EXACTLY_ONCE, Text.of("kv-tests.wrong-reply", expected, why, describe(reply)));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.5", runs = 2)
     void aClientsSessionDoesNotGrowWithItsCommands(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
-        GraderClient<KvRequest> graderClient = cluster.graderClient(33);
+        GraderClient<KvRequest> client = cluster.graderClient(33);
         for (int i = 1; i <= 1_000; i++) {
-            call(cluster, graderClient, leader, graderClient.request(i, command(Operation.PUT, "k", "value " + i)));
+            call(cluster, client, leader, i, command(PUT, "k", "value " + i));
         }
-        KvRequest append = graderClient.request(1_001, command(Operation.APPEND, "k", "!"));
-        call(cluster, graderClient, leader, append);
-        call(cluster, graderClient, leader, append);
-        expectValue(cluster, leader, "k", "value 1000!", "the second append was a duplicate");
-        expectEqualCommandTakesEffect(cluster, graderClient, append, "value 1000!");
+        KvRequest append = client.request(1_001, command(APPEND, "k", "!"));
+        call(cluster, client, leader, append);
+        call(cluster, client, leader, append);
+        expectValue(cluster, leader, "k", "value 1000!", Text.of("kv-tests.duplicate-after-many-commands"));
+        expectEqualCommandTakesEffect(cluster, client, append, "value 1000!");
         cluster.awaitAllCaughtUp();
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);
-            cluster.expect(
-                    bytes <= 2_000,
-                    Property.SIZE_BUDGET,
-                    "One key and one session may take at most 2000 bytes in the data keyspace, but"
-                            + " n" + node + " stores "
-                            + bytes + " bytes after 1000 commands of the same client");
+            cluster.require(bytes <= 2_000, SIZE_BUDGET, Text.of("kv-tests.session-too-large", address(node), bytes));
         }
     }
 }

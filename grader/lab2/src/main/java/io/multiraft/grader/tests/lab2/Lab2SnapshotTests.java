@@ -1,23 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.DETERMINISM;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
 import static io.multiraft.kv.KvCommands.command;
+import static io.multiraft.kv.rpc.Operation.APPEND;
+import static io.multiraft.kv.rpc.Operation.GET;
+import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
-import io.multiraft.kv.rpc.Operation;
 import io.multiraft.service.ServiceOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +34,6 @@ import java.util.Optional;
 
 /** Tests for restarts, log compaction and snapshots of the replicated store. */
 final class Lab2SnapshotTests {
-    private static final String CAUGHT_UP_WITHOUT_SNAPSHOT =
-            " has caught up without a snapshot, so another server still had the entries that it lacked."
-                    + " But all other servers, also followers, should have compacted their logs by then";
 
     private static final ServiceOptions SHORT_LOG = ServiceOptions.DEFAULT.withCompactAfterBytes(1_000);
 
@@ -52,20 +57,18 @@ final class Lab2SnapshotTests {
             cluster.crash(node);
             cluster.restart(node);
             cluster.expectStateRecovered(node, applied);
-            reader.expectValue(
-                    "k", "AB", Property.EXACTLY_ONCE, "A and B were appended once, before n" + node + " restarted");
+            reader.expectValue("k", "AB", EXACTLY_ONCE, Text.of("kv-tests.appended-before-restart", address(node)));
         }
         for (int round = 0; round < 3; round++) {
             cluster.runMillis(cluster.random().nextInt(30));
             cluster.crashAll();
             cluster.runMillis(20);
             cluster.restartAll();
-            reader.expectValue(
-                    "k", "AB", Property.EXACTLY_ONCE, "A and B were appended once, before all servers restarted");
-            reader.expectValue("gone", null, Property.EXACTLY_ONCE, "it was deleted before all servers restarted");
+            reader.expectValue("k", "AB", EXACTLY_ONCE, Text.of("kv-tests.appended-before-all-restarted"));
+            reader.expectValue("gone", null, EXACTLY_ONCE, Text.of("kv-tests.deleted-before-all-restarted"));
         }
         client.append("k", "C");
-        reader.expectValue("k", "ABC", Property.EXACTLY_ONCE, "C was appended after the restarts");
+        reader.expectValue("k", "ABC", EXACTLY_ONCE, Text.of("kv-tests.appended-after-restarts"));
     }
 
     @Graded(step = "2C", points = 2, rules = "2C.5", runs = 10)
@@ -77,23 +80,18 @@ final class Lab2SnapshotTests {
         int laggingServer = cluster.nodeAfter(leader);
         GraderClient<KvRequest> graderClient = cluster.graderClient(41);
         // the client's first command creates its session on all servers; the lagging server misses the second command
-        cluster.call(
-                graderClient, leader, graderClient.request(1, command(Operation.PUT, "k", "a")), Duration.ofSeconds(3));
+        cluster.call(graderClient, leader, graderClient.request(1, command(PUT, "k", "a")), Duration.ofSeconds(3));
         cluster.awaitAllCaughtUp();
         cluster.isolate(laggingServer);
-        KvRequest append = graderClient.request(2, command(Operation.APPEND, "k", "a"));
+        KvRequest append = graderClient.request(2, command(APPEND, "k", "a"));
         Optional<KvReply> first = cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-        cluster.expect(
-                first.isPresent() && first.get().getError() == ErrorCode.OK,
-                Property.LIVENESS,
-                "An append must be acknowledged while 2 of 3 servers are reachable, but the reply was "
-                        + first.map(reply -> reply.getError().toString()).orElse("missing"));
-        for (int i = 0; i < 60; i++) {
-            client.put("filler" + i % 3, "value " + i);
-        }
+        Text observed = first.map(reply -> Text.verbatim(reply.getError())).orElse(Text.of("kv-tests.missing"));
+        boolean isOk = first.isPresent() && first.get().getError() == ErrorCode.OK;
+        cluster.require(isOk, LIVENESS, Text.of("kv-tests.append-not-acknowledged", observed));
+        fillLog(client);
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
-        expectSnapshotInstalled(cluster, laggingServer);
+        expectSnapshotInstalled(cluster, laggingServer, 0);
         for (int round = 0; round < 3; round++) {
             if (round > 0) {
                 cluster.crashAll();
@@ -108,11 +106,7 @@ final class Lab2SnapshotTests {
                 cluster.rejoin(currentLeader);
             }
             cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-            reader.expectValue(
-                    "k",
-                    "aa",
-                    Property.EXACTLY_ONCE,
-                    "\"a\" was put, and then appended once; every further copy of this request is a duplicate");
+            reader.expectValue("k", "aa", EXACTLY_ONCE, Text.of("kv-tests.duplicate-after-snapshot"));
         }
     }
 
@@ -129,11 +123,7 @@ final class Lab2SnapshotTests {
         }
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);
-            cluster.expect(
-                    bytes <= 3_000,
-                    Property.SIZE_BUDGET,
-                    "Five short values and one session may take at most 3000 bytes in the data keyspace, but n" + node
-                            + " stores " + bytes + " bytes in it");
+            cluster.require(bytes <= 3_000, SIZE_BUDGET, Text.of("kv-tests.state-too-large", address(node), bytes));
         }
     }
 
@@ -145,28 +135,17 @@ final class Lab2SnapshotTests {
         for (int i = 0; i < 200; i++) {
             client.put("k" + i % 5, "value " + i);
         }
-        cluster.expect(
+        cluster.require(
                 cluster.compactions() <= 6,
-                Property.RPC_BUDGET,
-                "200 short commands are together smaller than the limit of " + longLog.compactAfterBytes()
-                        + " bytes, so no log compaction is needed. At most 6 are allowed, but there were "
-                        + cluster.compactions());
+                RPC_BUDGET,
+                Text.of("kv-tests.compacted-below-limit", longLog.compactAfterBytes(), cluster.compactions()));
         for (int i = 0; i < 200; i++) {
             client.put("k" + i % 5, "x".repeat(2_000) + i);
         }
         cluster.awaitAllCaughtUp();
-        cluster.expect(
-                cluster.compactions() >= 3,
-                Property.SIZE_BUDGET,
-                "Each of 3 servers must compact its log during 200 larger commands, because together they are 10 times"
-                        + " as large as the limit, but together they made only "
-                        + Quantity.of(cluster.compactions(), "compaction"));
-        cluster.expect(
-                cluster.compactions() <= 120,
-                Property.RPC_BUDGET,
-                "All 400 commands are together about 10 times as large as the limit. So 3 servers may compact their logs"
-                        + " at most 120 times, but there were "
-                        + cluster.compactions() + " compactions");
+        int compactions = cluster.compactions();
+        cluster.require(compactions >= 3, SIZE_BUDGET, Text.of("kv-tests.too-few-compactions", compactions));
+        cluster.require(compactions <= 120, RPC_BUDGET, Text.of("kv-tests.too-many-compactions", compactions));
         expectShortLogs(cluster, longLog);
     }
 
@@ -174,17 +153,21 @@ final class Lab2SnapshotTests {
         long limit = 8 * options.compactAfterBytes();
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.raftStateBytes(node);
-            cluster.expect(
-                    bytes <= limit,
-                    Property.SIZE_BUDGET,
-                    "Term, vote and log may take at most " + limit
-                            + " bytes, 8 times the limit for log compaction, but n" + node + " stores " + bytes
-                            + " bytes");
+            cluster.require(
+                    bytes <= limit, SIZE_BUDGET, Text.of("kv-tests.log-too-large", limit, address(node), bytes));
         }
     }
 
-    private static void expectSnapshotInstalled(KvCluster cluster, int node) {
-        cluster.expect(cluster.snapshotsInstalled() > 0, Property.SIZE_BUDGET, "n" + node + CAUGHT_UP_WITHOUT_SNAPSHOT);
+    private static void expectSnapshotInstalled(KvCluster cluster, int node, long installedBefore) {
+        Text facts = Text.of("kv-tests.caught-up-without-snapshot", address(node));
+        cluster.require(cluster.snapshotsInstalled() > installedBefore, SIZE_BUDGET, facts);
+    }
+
+    /** Writes enough for the servers to compact their logs. */
+    private static void fillLog(StoreClient client) {
+        for (int i = 0; i < 60; i++) {
+            client.put("filler" + i % 3, "value " + i);
+        }
     }
 
     @Graded(step = "2C", points = 1, rules = "2C.6", runs = 10)
@@ -201,25 +184,20 @@ final class Lab2SnapshotTests {
         cluster.isolate(laggingServer);
         client.delete("m0");
         client.put("m1", "new");
-        for (int i = 0; i < 60; i++) {
-            client.put("filler" + i % 3, "value " + i);
-        }
+        fillLog(client);
         long installed = cluster.snapshotsInstalled();
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
-        cluster.expect(
-                cluster.snapshotsInstalled() > installed,
-                Property.SIZE_BUDGET,
-                "n" + laggingServer + CAUGHT_UP_WITHOUT_SNAPSHOT);
+        expectSnapshotInstalled(cluster, laggingServer, installed);
         for (int otherServer : cluster.others(laggingServer)) {
             cluster.isolate(otherServer);
             cluster.awaitLeader();
             cluster.rejoin(otherServer);
             reader.expectValue(
-                    "m0", null, Property.DETERMINISM, "it was deleted while n" + laggingServer + " was isolated");
+                    "m0", null, DETERMINISM, Text.of("kv-tests.deleted-while-isolated", address(laggingServer)));
             reader.expectValue(
-                    "m1", "new", Property.DETERMINISM, "it was changed while n" + laggingServer + " was isolated");
-            reader.expectValue("kept", "x", Property.DETERMINISM, "it has never been changed");
+                    "m1", "new", DETERMINISM, Text.of("kv-tests.changed-while-isolated", address(laggingServer)));
+            reader.expectValue("kept", "x", DETERMINISM, Text.of("kv-tests.never-changed"));
         }
     }
 
@@ -230,22 +208,16 @@ final class Lab2SnapshotTests {
         StoreClient reader = cluster.retryingClient();
         GraderClient<KvRequest> graderClient = cluster.graderClient(45);
         client.put("k", "a");
-        KvRequest append = graderClient.request(1, command(Operation.APPEND, "k", "a"));
+        KvRequest append = graderClient.request(1, command(APPEND, "k", "a"));
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-        reader.expectValue("k", "aa", Property.EXACTLY_ONCE, "\"a\" was put, and then appended once");
+        reader.expectValue("k", "aa", EXACTLY_ONCE, Text.of("kv-tests.put-and-appended"));
         cluster.awaitAllCaughtUp();
         List<ByteString> storedKeys = cluster.dataKeys(cluster.awaitLeader());
-        for (ByteString key : storedKeys) {
-            client.execute(KvCommand.newBuilder()
-                    .setOperation(Operation.PUT)
-                    .setKey(key)
-                    .setValue(ByteString.copyFromUtf8("a client's value"))
-                    .build());
-        }
-        String why =
-                "a client has written only to keys of its own, some of which look like internal keys of the server";
+        ByteString value = ByteString.copyFromUtf8(String.join(" ", "a", "client's", "value"));
+        storedKeys.forEach(key -> client.execute(command(PUT, key, value)));
+        Text why = Text.of("kv-tests.keys-look-internal");
         if (!storedKeys.contains(ByteString.copyFromUtf8("k"))) {
-            reader.expectValue("k", "aa", Property.LINEARIZABILITY, why);
+            reader.expectValue("k", "aa", LINEARIZABILITY, why);
         }
         cluster.awaitAllCaughtUp();
         cluster.runMillis(100);
@@ -254,21 +226,13 @@ final class Lab2SnapshotTests {
         cluster.expectStateRecovered(1, 1);
         String before = reader.get("k").orElse("");
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-        reader.expectValue(
-                "k",
-                before,
-                Property.EXACTLY_ONCE,
-                "the append was a duplicate, sent after a restart of all servers, and " + why);
+        reader.expectValue("k", before, EXACTLY_ONCE, Text.of("kv-tests.duplicate-after-restart", why));
         for (ByteString key : storedKeys) {
-            KvResult found = reader.execute(KvCommand.newBuilder()
-                    .setOperation(Operation.GET)
-                    .setKey(key)
-                    .build());
-            cluster.expect(
-                    found instanceof KvResult.Found value
-                            && value.value().toStringUtf8().equals("a client's value"),
-                    Property.LINEARIZABILITY,
-                    "A read must return \"a client's value\", because " + why + ", but the result was " + found);
+            KvResult found = reader.execute(command(GET, key, ByteString.EMPTY));
+            cluster.require(
+                    found.equals(new KvResult.Found(value)),
+                    LINEARIZABILITY,
+                    Text.of("kv-tests.internal-key-read", value.toStringUtf8(), why, found));
         }
     }
 
@@ -286,32 +250,21 @@ final class Lab2SnapshotTests {
         List<KvReply> replies = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             graderClient.send(
-                    cluster.address(oldLeader),
-                    graderClient.request(i, command(Operation.APPEND, "k", "lost")),
-                    replies::add);
+                    cluster.address(oldLeader), graderClient.request(i, command(APPEND, "k", "lost")), replies::add);
         }
         cluster.awaitLeader();
-        for (int i = 0; i < 60; i++) {
-            client.put("filler" + i % 3, "value " + i);
-        }
+        fillLog(client);
         cluster.rejoin(oldLeader);
         boolean replied = cluster.await(Duration.ofSeconds(5), () -> replies.size() == 3);
-        cluster.expect(
-                replied,
-                Property.LIVENESS,
-                "n" + oldLeader
-                        + " must reply to its 3 pending requests when it steps down or installs a snapshot that"
-                        + " covers their indices, but 5 s after its isolation ended it had replied to "
-                        + replies.size());
-        cluster.expect(
+        cluster.require(
+                replied, LIVENESS, Text.of("kv-tests.pending-after-snapshot", address(oldLeader), replies.size()));
+        cluster.require(
                 replies.stream().noneMatch(reply -> reply.getError() == ErrorCode.OK),
-                Property.LINEARIZABILITY,
-                "Commands that were never committed must not be acknowledged, but n" + oldLeader
-                        + " replied OK to a command that it had received while it was isolated");
-        reader.expectValue(
-                "k", "0", Property.LINEARIZABILITY, "the appends on the deposed leader were never committed");
+                LINEARIZABILITY,
+                Text.of("kv-tests.uncommitted-acknowledged", address(oldLeader)));
+        reader.expectValue("k", "0", LINEARIZABILITY, Text.of("kv-tests.appends-never-committed"));
         cluster.awaitAllCaughtUp();
-        expectSnapshotInstalled(cluster, oldLeader);
+        expectSnapshotInstalled(cluster, oldLeader, 0);
     }
 
     @Graded(step = "2C", points = 2, runs = 10)
@@ -323,18 +276,13 @@ final class Lab2SnapshotTests {
         for (int round = 0; round < 8; round++) {
             List<PendingResult<KvResult>> pending = new ArrayList<>();
             for (int i = 0; i < clients.size(); i++) {
-                pending.add(clients.get(i).submit(command(Operation.APPEND, "k", i + "." + round + ";")));
+                pending.add(clients.get(i).submit(command(APPEND, "k", i + "." + round + ";")));
             }
             cluster.runMillis(cluster.random().nextInt(120));
             cluster.crashAll();
             cluster.runMillis(cluster.random().nextInt(200));
             cluster.restartAll();
-            cluster.await(Duration.ofSeconds(11), () -> pending.stream().allMatch(PendingResult::isDone));
-            cluster.expect(
-                    pending.stream().allMatch(StoreClient::isExecuted),
-                    Property.LIVENESS,
-                    "All clients must get a result within 10 s, even though all servers have restarted, but some"
-                            + " got none");
+            awaitAll(cluster, pending, Duration.ofSeconds(11), Text.of("kv-tests.no-result-after-restarts"));
         }
         cluster.retryingClient().get("k");
         cluster.expectLinearizable();

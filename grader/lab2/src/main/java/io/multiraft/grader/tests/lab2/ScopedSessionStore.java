@@ -2,7 +2,7 @@
 package io.multiraft.grader.tests.lab2;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -106,10 +106,6 @@ final class ScopedSessionStore implements Application<KvCommand> {
 
     @Override
     public KvCommand decode(ByteString command) {
-        try {
-            return KvCommand.parseFrom(command);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException(e);
-        }
+        return ClientNode.decode(KvCommand.parser(), command);
     }
 }

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests.lab2;
+
+import static io.multiraft.grader.check.Property.LIVENESS;
+
+import io.multiraft.grader.campaign.GraderClient;
+import io.multiraft.grader.tests.KvCluster;
+import io.multiraft.grader.tests.PendingResult;
+import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.KvRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What several tests of the store do with requests and replies. */
+final class Requests {
+    /** A server must reply to any request within this time, which is a little longer than its request timeout. */
+    static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
+
+    private Requests() {}
+
+    static KvReply call(KvCluster cluster, GraderClient<KvRequest> client, int server, long number, KvCommand command) {
+        return call(cluster, client, server, client.request(number, command));
+    }
+
+    /** Sends a request once, and fails the run unless the server replies. */
+    static KvReply call(KvCluster cluster, GraderClient<KvRequest> client, int server, KvRequest request) {
+        Optional<KvReply> reply = cluster.call(client, server, request, REPLY_TIMEOUT);
+        Text facts = Text.of("kv-tests.no-reply", cluster.address(server), REPLY_TIMEOUT.toMillis());
+        cluster.require(reply.isPresent(), LIVENESS, facts);
+        return reply.get();
+    }
+
+    /** Fails the run unless all commands are executed within {@code timeout}. */
+    static void awaitAll(KvCluster cluster, List<PendingResult<KvResult>> pending, Duration timeout, Text facts) {
+        cluster.await(timeout, () -> pending.stream().allMatch(PendingResult::isDone));
+        cluster.require(pending.stream().allMatch(StoreClient::isExecuted), LIVENESS, facts);
+    }
+
+    static boolean hasValue(KvReply reply, String value) {
+        return reply.getError() == ErrorCode.OK
+                && reply.getValue().toStringUtf8().equals(value);
+    }
+
+    static String describe(KvReply reply) {
+        return reply.getError() + " \"" + reply.getValue().toStringUtf8() + '"';
+    }
+}
