@@ -96,12 +96,12 @@ final class ExplainingEvents {
     /**
      * Finds the key events in chronological order.
      *
-     * @param cause the event that has violated the property; empty if the test has noticed the violation afterwards
+     * @param noticed the event in which the violation was noticed; empty if the test has noticed it afterwards
      * @param eventsByNumber the events that have happened, or whose messages were sent, in an event of the simulation
      */
     List<Integer> find(
-            Optional<Integer> cause, ClientOperations operations, LongFunction<List<Integer>> eventsByNumber) {
-        cause.ifPresent(found::add);
+            Optional<Integer> noticed, ClientOperations operations, LongFunction<List<Integer>> eventsByNumber) {
+        noticed.ifPresent(found::add);
         for (long number : finding.events()) {
             eventsByNumber.apply(number).stream()
                     .min(Comparator.comparing(event -> !namedLanes.contains(events.get(event).lane)))
@@ -115,7 +115,7 @@ final class ExplainingEvents {
         } else {
             addNamedEvents(MARK_KINDS.getOrDefault(finding.property(), Set.of("bucket")));
         }
-        if (cause.isEmpty()
+        if (noticed.isEmpty()
                 && (found.isEmpty() || isScripted())
                 && !finding.kind().equals(Finding.OTHER_KIND)) {
             addLastEvent();

@@ -94,6 +94,8 @@ final class SimulationRecorder implements RunRecorder {
     /** For each event of the simulation, the events whose messages were sent in it, perhaps after waiting for the disk. */
     private final SetMultimap<Long, Integer> sendersByNumber = LinkedHashMultimap.create();
 
+    private String lastTracedNode = "-";
+
     /** Set by {@link #beforeHandler} and read by {@link #afterHandler}. */
     private NodeEvent nodeEventInProgress;
 
@@ -257,6 +259,7 @@ final class SimulationRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
+        lastTracedNode = line.node();
         if (IGNORED_KINDS.contains(line.kind())) {
             return;
         }
@@ -286,10 +289,10 @@ final class SimulationRecorder implements RunRecorder {
         List<Lane> lanes = new ArrayList<>();
         laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
         messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
-        Optional<Integer> cause = thrown.filter(TimelineRecorder::wasThrownByEvent)
-                .map(failure -> events.current())
-                .filter(index -> index >= 0);
-        List<Integer> eventsThatExplainFailure = thrown.map(failure -> eventsExplainingFailure(lanes, failure, cause))
+        Optional<Integer> noticed =
+                thrown.filter(TimelineRecorder::wasThrownByEvent).flatMap(failure -> eventInProgress());
+        Optional<Integer> cause = noticed.filter(eventsWithNumber(simulation.eventCount())::contains);
+        List<Integer> eventsThatExplainFailure = thrown.map(failure -> eventsExplainingFailure(lanes, failure, noticed))
                 .orElse(List.of());
         if (thrown.isPresent()) {
             String endText = thrown.get() instanceof Violation violation
@@ -310,6 +313,16 @@ final class SimulationRecorder implements RunRecorder {
                 /* hasLineNumbers= */ false);
     }
 
+    /**
+     * The event that is being handled, or whose messages are being sent. If only a disk has synced, it is the last event
+     * of the node that was traced last, although an earlier one may have waited for this disk.
+     */
+    private Optional<Integer> eventInProgress() {
+        return eventsWithNumber(simulation.eventCount()).contains(events.current())
+                ? Optional.of(events.current())
+                : events.lastOf(laneNumbers.get(new Address(lastTracedNode)));
+    }
+
     private Lane createLane(Address address, int lane) {
         String name = address.text();
         String group = name.matches("g\\d+-\\d+") ? name.substring(0, name.indexOf('-')) : "";
@@ -317,7 +330,7 @@ final class SimulationRecorder implements RunRecorder {
         return new Lane(name, group, simulation.isScripted(address) ? "test" : isServer ? "server" : "client");
     }
 
-    private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown, Optional<Integer> cause) {
+    private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown, Optional<Integer> noticed) {
         Optional<ExplainedHistory> history =
                 thrown instanceof Violation violation ? violation.history() : Optional.empty();
         history.ifPresent(explained -> operations.explain(
@@ -327,7 +340,7 @@ final class SimulationRecorder implements RunRecorder {
         Finding finding =
                 thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
         return eventsOfNonLinearizableOperation.isEmpty()
-                ? new ExplainingEvents(lanes, events.all(), finding).find(cause, operations, this::eventsWithNumber)
+                ? new ExplainingEvents(lanes, events.all(), finding).find(noticed, operations, this::eventsWithNumber)
                 : eventsOfNonLinearizableOperation;
     }
 

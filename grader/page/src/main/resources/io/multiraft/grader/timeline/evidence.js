@@ -22,7 +22,7 @@ import { parseLog } from './state-panel.js';
  */
 
 const PROPERTIES_OF_LOGS = ['LOG_MATCHING', 'LEADER_COMPLETENESS', 'STATE_MACHINE_SAFETY'];
-const COMPARED_ENTRIES = 12;
+const COMPARED_ENTRIES = 10;
 const MAX_BUCKET_TABLES = 2;
 const MAX_VERSIONS = 8;
 
@@ -63,6 +63,11 @@ function termAt(log, index) {
   return log.segments.find(({ from, to }) => from <= index && index <= to)?.term;
 }
 
+/** @param {Log} log */
+function lastIndex(log) {
+  return log.segments.at(-1)?.to ?? log.commitIndex;
+}
+
 /**
  * The servers' logs below each other, as in Figure 7 of the Raft paper; undefined if the finding is not about logs.
  *
@@ -83,12 +88,12 @@ export function logComparison(run, heading, index) {
   const indices = Array.from({ length: Math.min(COMPARED_ENTRIES, end - first + 1) }, (none, offset) => first + offset);
   const cell = (/** @type {Log} */ log, /** @type {number} */ at) => {
     const term = termAt(log, at);
-    if (term === undefined) return html('td');
+    if (term === undefined) return html('td', { class: at > lastIndex(log) && logs.some((other) => at <= other.commitIndex) ? 'missing' : '' });
     const classes = ['entry', term !== '?' && differs(at) ? 'differs' : '', at <= log.commitIndex ? 'committed' : ''];
     return html('td', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, term);
   };
-  const head = html('tr', {}, html('th', {}, say('index')), ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))));
-  const rows = logs.map((log) => html('tr', {}, html('th', {}, run.lanes[log.lane].name), ...indices.map((at) => cell(log, at))));
+  const head = html('tr', {}, html('th', {}, say('index')), ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))), html('th', {}, say('last-index')));
+  const rows = logs.map((log) => html('tr', {}, html('th', {}, run.lanes[log.lane].name), ...indices.map((at) => cell(log, at)), html('th', {}, String(lastIndex(log)))));
   return html('section', { class: 'evidence logs' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('logs-legend')));
 }
 

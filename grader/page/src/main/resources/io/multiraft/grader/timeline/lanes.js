@@ -9,7 +9,7 @@ const TIME_WIDTH = 78;
 const NETWORK_WIDTH = 26;
 const BUCKET_STRIP_WIDTH = 11;
 const MAX_ARROWS = 300;
-const CHARACTER_WIDTH = 6.6;
+const CHARACTER_WIDTH = 7.2;
 
 /** The lanes get this share of the width, and the labels the rest. */
 const SHARE_OF_LANES = 0.4;
@@ -93,7 +93,7 @@ export class Lanes {
         'span',
         { class: 'bucket', style: `left:${this.#bucketX(position, 0) - 4}px`, title: say('bucket-strips', { bucket }) },
         `b${bucket}`,
-        html('small', {}, this.groups.join(' ')),
+        html('small', {}, ...this.groups.map((gid) => html('span', {}, String(gid)))),
       ),
     );
     const hidden = lanes.filter((lane) => lane.classList.contains('hidden'));
@@ -310,7 +310,7 @@ export class Lanes {
       'g',
       { class: 'fold', onclick: () => this.actions.open(fold) },
       svg('rect', { x: 0, y: y - this.rowHeight / 2, width: this.width, height: this.rowHeight }),
-      this.rowHeight >= 14 ? svg('text', { x: 4, y: y + 4 }, text) : undefined,
+      this.rowHeight >= 14 ? svg('text', { x: this.labelX, y: y + 4 }, text) : undefined,
     );
   }
 

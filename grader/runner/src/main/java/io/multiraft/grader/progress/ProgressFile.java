@@ -38,7 +38,7 @@ public final class ProgressFile {
 
     /** The last result of a test; {@code hint} is the id of its hint, {@code sources} a hash of the code that was tested. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record StoredResult(Status status, long points, Property property, String hint, String sources) {}
+    record StoredResult(Status status, long points, Property property, String message, String hint, String sources) {}
 
     /** How many levels of a hint the student has already seen. */
     record SeenHint(String hint, int levels) {}
@@ -134,7 +134,12 @@ public final class ProgressFile {
     private static StoredResult stored(GradeReport.Test test, String sources) {
         GradeReport.Failure failure = test.failure();
         return new StoredResult(
-                test.status(), test.earned(), failure == null ? null : failure.property(), hintId(test), sources);
+                test.status(),
+                test.earned(),
+                failure == null ? null : failure.property(),
+                failure == null ? null : failure.message(),
+                hintId(test),
+                sources);
     }
 
     /**
