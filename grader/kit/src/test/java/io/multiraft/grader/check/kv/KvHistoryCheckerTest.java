@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.ExplainedHistory;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -41,6 +42,9 @@ class KvHistoryCheckerTest {
 
         assertThatThrownBy(checker::checkLinearizable).isInstanceOfSatisfying(Violation.class, violation -> {
             assertThat(violation.property()).isEqualTo(Property.LINEARIZABILITY);
+            assertThat(violation.finding().kind()).isEqualTo("history.impossible-result");
+            assertThat(violation.finding().valuesOf(Argument.Type.CLIENT)).containsExactly(2L, 1L);
+            assertThat(violation.finding().valuesOf(Argument.Type.KEY)).containsExactly("x");
             assertThat(violation.history())
                     .hasValueSatisfying(history -> assertThat(history.operations())
                             .filteredOn(ExplainedHistory.ExplainedOperation::hasImpossibleResult)

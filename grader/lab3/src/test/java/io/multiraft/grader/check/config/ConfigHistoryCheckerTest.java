@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.node.Address;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +35,19 @@ class ConfigHistoryCheckerTest {
         assertThatThrownBy(() -> checker.recordServerConfig("n3", 1, new Config(0, List.of(1L, 2L, 2L), GROUPS)))
                 .hasMessageStartingWith("Version 0 is not the same everywhere."
                         + " In the initial configuration, bucket 0 belongs to no group.");
+    }
+
+    @Test
+    void aChangedVersionIsAFindingWithItsServersBucketAndEvents() {
+        ConfigHistoryChecker checker = new ConfigHistoryChecker(2);
+        checker.recordServerConfig("n2", 7, new Config(1, List.of(1L, 1L), GROUPS));
+        Config changed = new Config(1, List.of(1L, 2L), GROUPS);
+        Finding finding = catchThrowableOfType(Violation.class, () -> checker.recordServerConfig("n3", 9, changed))
+                .finding();
+        assertThat(finding.kind()).isEqualTo("config.version-changed");
+        assertThat(finding.valuesOf(Argument.Type.SERVER)).containsExactly("n2", "n3");
+        assertThat(finding.valuesOf(Argument.Type.BUCKET)).containsExactly(1L);
+        assertThat(finding.events()).containsExactly(7L, 9L);
     }
 
     @Test
