@@ -12,8 +12,6 @@ import java.util.stream.IntStream;
  * @param number from 1 to {@code count}
  */
 public record Part(int number, int count) {
-    /** The whole list. */
-    public static final Part ALL = new Part(1, 1);
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,6})/(\\d{1,6})");
 

@@ -74,7 +74,7 @@ public final class Addresses {
     }
 
     /** The addresses as a user would type them. */
-    static String format(List<?> addresses) {
+    public static String format(List<?> addresses) {
         return addresses.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

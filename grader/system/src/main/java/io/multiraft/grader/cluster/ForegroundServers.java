@@ -60,19 +60,11 @@ public final class ForegroundServers {
     }
 
     /**
-     * Opens the data directory and the port of a server that reaches its peers directly, without proxies.
+     * Opens the data directory and the port of a server. If the server has a proxy for incoming connections, this method
+     * prints the address at which the server itself listens. Point that proxy at the printed address before you call
+     * {@link #start}. Otherwise {@code start} may block, because a server may need a message from a peer.
      *
      * @throws CannotRunException if the directory or the port cannot be opened
-     */
-    public void open(ServerDefinition definition, Path data) {
-        open(definition, data, Routes.DIRECT);
-    }
-
-    /**
-     * Opens the data directory and the port of a server whose connections go through proxies. If the server has a proxy
-     * for incoming connections, this method prints the address at which the server itself listens. Point that proxy at
-     * the printed address before you call {@link #start}. Otherwise {@code start} may block, because a server may need
-     * a message from a peer to become ready.
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
         open(definition, data, routes, Text.format("cluster.free-port"));

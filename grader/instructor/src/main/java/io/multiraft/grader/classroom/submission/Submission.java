@@ -31,17 +31,11 @@ public record Submission(String name, Path path) {
      * All submissions in {@code folder}, sorted by name. Each folder and each archive is one submission, and so is each
      * symbolic link, which is rejected later. Other files and hidden ones are ignored.
      *
-     * @throws IllegalArgumentException if there are none, or if {@code folder} is the repository of one student
-     */
-    public static List<Submission> in(Path folder) {
-        return in(folder, Map.of());
-    }
-
-    /**
-     * Like {@link #in(Path)}, but submissions keep their names from an earlier grading. Results are stored by name, so
+     * <p>Submissions keep their names from an earlier grading. Results are stored by name, so
      * a new file with a similar name could otherwise take over the result of another student.
      *
      * @param earlierFiles the {@link #fileName} of each earlier submission, by its name
+     * @throws IllegalArgumentException if there are none, or if {@code folder} is the repository of one student
      */
     public static List<Submission> in(Path folder, Map<String, String> earlierFiles) {
         if (!Files.isDirectory(folder)) {

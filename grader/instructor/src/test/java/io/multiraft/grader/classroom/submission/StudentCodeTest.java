@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -51,7 +52,7 @@ class StudentCodeTest {
     }
 
     private StudentCode read() throws RejectedSubmissionException {
-        List<Submission> all = Submission.in(submissions);
+        List<Submission> all = Submission.in(submissions, Map.of());
         assertThat(all).hasSize(1);
         return StudentCode.read(all.get(0), "lab1", folder.resolve("home"));
     }
@@ -96,7 +97,7 @@ class StudentCodeTest {
     @Test
     void archivesCreatedOnWindowsCanContainChineseNames() throws Exception {
         zip("王小明.zip", Charset.forName("GBK"), "作业/MyRaft.java", SOURCE);
-        assertThat(Submission.in(submissions).get(0).name()).isEqualTo("王小明");
+        assertThat(Submission.in(submissions, Map.of()).get(0).name()).isEqualTo("王小明");
         assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
     }
 
@@ -346,21 +347,23 @@ class StudentCodeTest {
     void aSingleRepositoryIsNotAcceptedAsTheSubmissionsFolder() throws IOException {
         write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
         write(submissions.resolve("pom.xml"), "");
-        assertThatThrownBy(() -> Submission.in(submissions)).hasMessageContaining("is a single repository");
+        assertThatThrownBy(() -> Submission.in(submissions, Map.of())).hasMessageContaining("is a single repository");
     }
 
     @Test
     void aSubmissionCanHaveTheNameOfAModule() throws IOException {
         write(submissions.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
         write(submissions.resolve("bob/MyRaft.java"), SOURCE);
-        assertThat(Submission.in(submissions)).extracting(Submission::name).containsExactly("bob", "lab1-raft");
+        assertThat(Submission.in(submissions, Map.of()))
+                .extracting(Submission::name)
+                .containsExactly("bob", "lab1-raft");
     }
 
     @Test
     void onlyThePackageOfTheGradedLabIsRequired() throws Exception {
         write(submissions.resolve("eve/lab2/X.java"), "package io.multiraft.lab1.lab2; class X {}");
         write(submissions.resolve("ian/X.java"), "package io.multiraft.lab2; class X {}");
-        List<Submission> all = Submission.in(submissions);
+        List<Submission> all = Submission.in(submissions, Map.of());
         assertThatThrownBy(() -> StudentCode.read(all.get(0), "lab2", folder.resolve("home")))
                 .hasMessageContaining("no file of the package io.multiraft.lab2");
         assertThat(StudentCode.read(all.get(1), "lab2", folder.resolve("home")).files())
@@ -412,7 +415,9 @@ class StudentCodeTest {
         zip("alice.zip", StandardCharsets.UTF_8, "MyRaft.java", SOURCE);
         write(submissions.resolve("Alice/MyRaft.java"), SOURCE);
         write(submissions.resolve("notes.txt"), "not a submission");
-        assertThat(Submission.in(submissions)).extracting(Submission::name).containsExactly("Alice", "alice.zip");
+        assertThat(Submission.in(submissions, Map.of()))
+                .extracting(Submission::name)
+                .containsExactly("Alice", "alice.zip");
     }
 
     @Test
@@ -422,7 +427,7 @@ class StudentCodeTest {
         }
         write(submissions.resolve("alice.zip"), "");
         write(submissions.resolve("alice.zip.zip"), "");
-        assertThat(Submission.in(submissions))
+        assertThat(Submission.in(submissions, Map.of()))
                 .extracting(Submission::name)
                 .containsExactly("alice", "alice.zip", "alice.zip_", "bob_", "bob__");
     }
@@ -470,7 +475,7 @@ class StudentCodeTest {
     void longNamesOfSubmissionsLeaveRoomForAFileExtension() throws IOException {
         write(submissions.resolve("e".repeat(250) + "1.zip"), "");
         write(submissions.resolve("e".repeat(250) + "2.zip"), "");
-        assertThat(Submission.in(submissions))
+        assertThat(Submission.in(submissions, Map.of()))
                 .extracting(Submission::name)
                 .doesNotHaveDuplicates()
                 .allMatch(name -> name.length() <= 200);

@@ -2,8 +2,8 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class ConfigTable {
                 .forEach(bucket -> owned.computeIfAbsent(config.buckets().get(bucket), gid -> new ArrayList<>())
                         .add(bucket));
         List<Integer> unassigned = owned.getOrDefault(Config.UNASSIGNED, List.of());
-        config.groups().forEach((gid, servers) -> table.add(gid.toString(), owned.get(gid), joinAddresses(servers)));
+        config.groups().forEach((gid, servers) -> table.add(gid.toString(), owned.get(gid), Addresses.format(servers)));
         if (!unassigned.isEmpty()) {
             table.add(Text.format("cluster.no-owner"), unassigned, "");
         }
@@ -39,10 +39,6 @@ final class ConfigTable {
 
     private void add(String group, List<Integer> buckets, String servers) {
         rows.add(List.of(group, Integer.toString(buckets.size()), ranges(buckets), servers));
-    }
-
-    private static String joinAddresses(List<Address> servers) {
-        return servers.stream().map(Address::text).collect(Collectors.joining(","));
     }
 
     /** Formats ascending numbers as ranges, for example {@code 0-4,7}. */
