@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each entry of the rules changes a grade or causes a message, and the grades reach the platform. */
-class RulesTest {
+class RulesFileTest {
     private static final String LATE = "[late]\npercent-per-day = 10\n";
 
     @TempDir
