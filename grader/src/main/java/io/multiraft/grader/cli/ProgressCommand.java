@@ -53,7 +53,7 @@ final class ProgressCommand implements Callable<Integer> {
                 step.title(),
                 step.score(),
                 step.max(),
-                describe(step),
+                describe(step) + (step.optional() ? " " + Text.format("course.optional") : ""),
                 step.outdated() ? " *" : "");
     }
 

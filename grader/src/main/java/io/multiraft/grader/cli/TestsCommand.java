@@ -4,6 +4,7 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,8 +25,9 @@ final class TestsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        for (TestCase test : new TestCatalogue().select(targets)) {
-            out.println(String.format("%s %3d  %s", test.step(), test.points(), test.name()));
+        for (TestCase test : new TestCatalogue().selectWithOptional(targets)) {
+            out.println(String.format("%s %3d  %s", test.step(), test.points(), test.name())
+                    + (test.optional() ? " " + Text.format("course.optional") : ""));
             out.println("        " + test.title());
         }
         return ExitCode.OK;

@@ -149,7 +149,7 @@ class KnownBugsTest {
                 Files.writeString(target.resolve(each.getFileName()), text);
             }
         }
-        SourceTree tree = new SourceTree("patched", folder.resolve("src"), PACKAGE);
+        SourceTree tree = new SourceTree(folder.resolve("src"), PACKAGE);
         return new Implementations(new CompiledLayers(Map.of(Layer.RAFT, new LayerCompiler(folder).compile(tree))))
                 .raft();
     }

@@ -86,12 +86,11 @@ public final class FailureDiagrams {
         return withoutSeeds(FileAccess.read(home.resolve(failure.picture())), again.seed());
     }
 
-    /** The seed of the run is in the command that replays it, and in the name of the file with its schedule. */
+    /** The seed of the run is in the command that replays it. */
     static String withoutSeeds(String page, long seed) {
         return HEADING.matcher(page)
                 .replaceFirst(heading -> Matcher.quoteReplacement(heading.group()
                         .replaceFirst(",\"replay\":\"(?:[^\"\\\\]|\\\\.)*+\"", "")
-                        .replaceAll("; the original schedule is in [^\"]*?\\.json", "")
                         .replace(Long.toString(seed), "?")))
                 .replaceFirst("<head>", WITHOUT_ADDRESS);
     }

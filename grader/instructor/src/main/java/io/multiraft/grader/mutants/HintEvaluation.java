@@ -90,7 +90,7 @@ public final class HintEvaluation {
         try {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
             CompiledLayers classes = runner.compile(entry, patch);
-            List<TestCase> tests = runner.tests(entry).stream()
+            List<TestCase> tests = runner.tests(entry, patch).stream()
                     .filter(test -> test.step().equals(patch.step()))
                     .toList();
             for (TestKind kind : TestKind.values()) {

@@ -53,7 +53,7 @@ public final class MutantEvaluation {
         PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
         expected = patch.expected();
         CompiledLayers classes = runner.compile(entry, patch);
-        for (EvaluationPlan.Slice slice : EvaluationPlan.of(runner.tests(entry), patch.step())) {
+        for (EvaluationPlan.Slice slice : EvaluationPlan.of(runner.tests(entry, patch), patch.step())) {
             if (runUntilKilled(slice, classes)) {
                 return result(Status.KILLED, failures.get(failures.size() - 1).property(), "");
             }

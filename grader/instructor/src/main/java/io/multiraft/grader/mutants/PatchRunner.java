@@ -84,12 +84,13 @@ public final class PatchRunner implements AutoCloseable {
         return results;
     }
 
-    /** The graded tests of the patch's lab, with the number of runs that each gets for one patch. */
-    List<TestCase> tests(PatchRepository.Entry entry) {
-        List<TestCase> tests = catalogue.all().stream()
-                .filter(test -> test.lab().equals(entry.lab()))
-                .toList();
-        return TestCase.withRandomRuns(tests, runsPerPatch);
+    /** The tests of the patch's step and of the required steps of its lab, with the number of runs that each gets for one patch. */
+    List<TestCase> tests(PatchRepository.Entry entry, PatchFile patch) {
+        return TestCase.withRandomRuns(catalogue.ofLab(entry.lab(), patch.step()), runsPerPatch);
+    }
+
+    private List<TestCase> tests(PatchRepository.Entry entry) {
+        return catalogue.ofLab(entry.lab(), "");
     }
 
     /** Compiles the reference with the patch applied. */

@@ -77,8 +77,7 @@ final class PatchedReference {
         Path root = folder.resolve(SOURCES);
         try {
             sources.forEach((file, text) -> FileAccess.write(root.resolve(file), text));
-            return compiler.compile(new SourceTree("patched", root, "io.multiraft"))
-                    .folder();
+            return compiler.compile(new SourceTree(root, "io.multiraft")).folder();
         } catch (ImplementationException e) {
             throw new BadPatchException("does not compile: " + e.getMessage().replace(folder + "/", ""));
         }

@@ -40,8 +40,9 @@ public final class VariantEvaluation {
     }
 
     private VariantResult evaluate() throws BadPatchException {
-        CompiledLayers classes = runner.compile(variant, PatchFile.read(variant.file(), PatchFile.Kind.VARIANT));
-        for (TestCase test : runner.tests(variant)) {
+        PatchFile patch = PatchFile.read(variant.file(), PatchFile.Kind.VARIANT);
+        CompiledLayers classes = runner.compile(variant, patch);
+        for (TestCase test : runner.tests(variant, patch)) {
             run(test, classes);
         }
         return result(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");
@@ -59,8 +60,8 @@ public final class VariantEvaluation {
             }
             outcome.totals().coverage().forEach((what, times) -> coverage.merge(what, times, Long::sum));
         }
-        test.coverageShortfall(coverage, test.runs())
-                .ifPresent(shortfall -> falseAlarms.add(new FalseAlarm(test.name(), null, 0, shortfall)));
+        test.missingCoverage(coverage, test.runs())
+                .ifPresent(shortfall -> falseAlarms.add(new FalseAlarm(test.name(), null, 0, shortfall.toString())));
     }
 
     private VariantResult result(Status status, String reason) {

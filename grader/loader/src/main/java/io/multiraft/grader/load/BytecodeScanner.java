@@ -90,28 +90,6 @@ public final class BytecodeScanner {
                 throw new ImplementationException(ImplementationException.Kind.CODE, reason);
             });
         }
-
-        /** The words of {@link #refusal}. */
-        public Optional<String> reasonNotRun() {
-            return refusal().map(Text::toString);
-        }
-
-        /** The words of {@link #nondeterministicUses}. */
-        public List<String> nondeterministic() {
-            return nondeterministicUses.stream().map(Text::toString).toList();
-        }
-
-        /** The words of {@link #exitCalls}. */
-        public List<String> exits() {
-            return exitCalls.stream().map(Text::toString).toList();
-        }
-
-        /** The words that {@link #summary} adds to the first finding. */
-        public static String describeOthers(List<String> findings) {
-            return summary(findings.stream().map(each -> Text.EMPTY).toList())
-                    .map(Text::toString)
-                    .orElse("");
-        }
     }
 
     /**

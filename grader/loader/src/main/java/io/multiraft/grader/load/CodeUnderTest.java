@@ -45,16 +45,6 @@ public final class CodeUnderTest {
         return text;
     }
 
-    /** The words of {@link #description}. */
-    public static String describe(ThrowableSummary thrown) {
-        return description(thrown).toString();
-    }
-
-    /** The words of {@link #place}. */
-    public static String location(List<StackTraceElement> frames) {
-        return place(frames).toString();
-    }
-
     /**
      * Describes the innermost frame of the code under test and its callers, in the form {@code " at …"}. If there is no
      * such frame, describes the innermost frame outside of the Java library. Empty if there is neither.

@@ -51,11 +51,8 @@ public final class SourceMethods {
      * @param line the number of the line that marks it as unwritten
      * @param name class and name, for example {@code RaftNode.requestVote}
      * @param instruction what the method must do; empty if this is unknown
-     * @param throwsException whether it throws a {@link io.multiraft.node.TodoException}; false if it contains
-     *     placeholder code that is sufficient for the earlier steps
      */
-    public record UnwrittenMethod(
-            String step, Path file, int line, String name, String instruction, boolean throwsException) {}
+    public record UnwrittenMethod(String step, Path file, int line, String name, String instruction) {}
 
     private final Path file;
     private final String text;
@@ -100,7 +97,7 @@ public final class SourceMethods {
 
     private static Stream<SourceTree> packagesOfStudent(Path home) {
         return Stream.of(Layer.values())
-                .map(layer -> SourceTree.ofStudent("mine", home, layer))
+                .map(layer -> SourceTree.ofStudent(home, layer))
                 .distinct();
     }
 
@@ -109,10 +106,10 @@ public final class SourceMethods {
         for (MatchResult found : markers(TODO_EXCEPTION)) {
             String instruction =
                     found.group(2).replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("^\"|\"\\s*$", "");
-            unwritten.add(unwrittenMethod(found, instruction, true));
+            unwritten.add(unwrittenMethod(found, instruction));
         }
         for (MatchResult found : markers(TODO_COMMENT)) {
-            unwritten.add(unwrittenMethod(found, summaryAbove(found), false));
+            unwritten.add(unwrittenMethod(found, summaryAbove(found)));
         }
         unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
         return unwritten;
@@ -122,7 +119,7 @@ public final class SourceMethods {
         return marker.matcher(text).results().limit(MAX_MARKERS).toList();
     }
 
-    private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction, boolean throwsException) {
+    private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction) {
         int line = lineOf(marker);
         String method = declarationAbove(line).stream()
                 .mapToObj(declaration -> declaredMethod(declaration).orElseThrow())
@@ -130,7 +127,7 @@ public final class SourceMethods {
                 .findFirst()
                 .map(name -> className + "." + name)
                 .orElse(className);
-        return new UnwrittenMethod(marker.group(1), file, line, method, instruction, throwsException);
+        return new UnwrittenMethod(marker.group(1), file, line, method, instruction);
     }
 
     private int lineOf(MatchResult match) {

@@ -23,11 +23,10 @@ import java.util.regex.Pattern;
 /**
  * The source files of one lab of one implementation; they may contain several {@link Layer}s.
  *
- * @param name {@code mine}, {@code reference} or the folder of another repository
  * @param root source folder, which contains the folders of the packages
  * @param packageName package of the lab, for example {@code io.multiraft.lab1}
  */
-public record SourceTree(String name, Path root, String packageName) {
+public record SourceTree(Path root, String packageName) {
     /** Maximum total size of the source files of one lab. */
     public static final long MAX_BYTES = 4 << 20;
 
@@ -42,11 +41,9 @@ public record SourceTree(String name, Path root, String packageName) {
      */
     public static SourceTree of(Path home, String implementation, Layer layer) {
         SourceTree tree = switch (implementation) {
-            case "mine" -> ofStudent(implementation, home, layer);
+            case "mine" -> ofStudent(home, layer);
             case "reference" -> ofReference(home, layer);
-            default ->
-                ofStudent(
-                        implementation, Path.of(implementation).toAbsolutePath().normalize(), layer);
+            default -> ofStudent(Path.of(implementation).toAbsolutePath().normalize(), layer);
         };
         if (tree.files().isEmpty()) {
             throw new ImplementationException(
@@ -63,12 +60,12 @@ public record SourceTree(String name, Path root, String packageName) {
     }
 
     static SourceTree ofReference(Path home, Layer layer) {
-        return new SourceTree("reference", home.resolve("solutions/src/main/java"), REFERENCE_PACKAGES + layer.lab());
+        return new SourceTree(home.resolve("solutions/src/main/java"), REFERENCE_PACKAGES + layer.lab());
     }
 
-    static SourceTree ofStudent(String name, Path repository, Layer layer) {
+    static SourceTree ofStudent(Path repository, Layer layer) {
         return new SourceTree(
-                name, repository.resolve(layer.module()).resolve("src/main/java"), "io.multiraft." + layer.lab());
+                repository.resolve(layer.module()).resolve("src/main/java"), "io.multiraft." + layer.lab());
     }
 
     /** Folder of the package {@link #packageName}. */

@@ -48,7 +48,7 @@ public record Skeleton(String module, Map<String, String> files) {
 
     /** The reference solution of {@code lab} without the steps after {@code lastStep}, for example {@code 1B}. */
     public static Skeleton upTo(String lastStep, Path home, String lab) {
-        SourceTree reference = new SourceTree("reference", home.resolve(SOLUTIONS), SOLUTIONS_PACKAGE + lab);
+        SourceTree reference = new SourceTree(home.resolve(SOLUTIONS), SOLUTIONS_PACKAGE + lab);
         String packageName = "io.multiraft." + lab;
         Map<String, String> files = new TreeMap<>();
         for (Path file : reference.files()) {
@@ -71,7 +71,7 @@ public record Skeleton(String module, Map<String, String> files) {
 
     /** The source files of the reference solution of {@code lab}. */
     public static List<ReferenceFile> referenceFiles(Path home, String lab) {
-        SourceTree reference = new SourceTree("reference", home.resolve(SOLUTIONS), SOLUTIONS_PACKAGE + lab);
+        SourceTree reference = new SourceTree(home.resolve(SOLUTIONS), SOLUTIONS_PACKAGE + lab);
         return reference.files().stream().map(file -> referenceFile(home, file)).toList();
     }
 

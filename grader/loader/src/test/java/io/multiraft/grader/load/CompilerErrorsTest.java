@@ -18,7 +18,7 @@ class CompilerErrorsTest {
     private Path home;
 
     private String errorsOf(String source, String encoding) {
-        SourceTree tree = SourceTree.ofStudent("mine", home, Layer.RAFT);
+        SourceTree tree = SourceTree.ofStudent(home, Layer.RAFT);
         byte[] content = ("package io.multiraft.lab1;\n" + source).getBytes(Charset.forName(encoding));
         FileAccess.writeAll(tree.folder(), Map.of("A.java", content));
         return catchThrowableOfType(ImplementationException.class, () -> new LayerCompiler(home).compile(tree))

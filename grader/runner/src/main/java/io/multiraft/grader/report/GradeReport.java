@@ -137,9 +137,6 @@ public record GradeReport(
 
         private static final Text SKIPPING = Text.of("run.skipped");
 
-        /** Begins the message of a skipped test; the reason follows. */
-        public static final String SKIPPED = SKIPPING.toString();
-
         /** Adds what the report of an earlier release does not have. */
         public Failure {
             kind = kind == null ? EarlierReports.kindOf(message) : kind;
@@ -149,28 +146,11 @@ public record GradeReport(
             facts = Objects.requireNonNullElse(facts, Text.verbatim(message));
         }
 
-        /** A failure of which only the words are known. */
-        public Failure(
-                Property property,
-                String layer,
-                String message,
-                String schedule,
-                String trace,
-                String picture,
-                String replay,
-                double atSeconds,
-                long atEvent,
-                List<String> story,
-                String hint,
-                String handout) {
-            this(
-                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, hint,
-                    handout, null, null, null, null, null);
-        }
-
-        /** A failure about which only {@code message} is known. */
+        /** A failure about which only {@code message} is known. It may have several lines. */
         public static Failure ofMessage(String message) {
-            return of(Text.verbatim(message));
+            return new Failure(
+                    null, null, message, null, null, null, null, 0, 0, List.of(), null, null, null, null, null, null,
+                    null);
         }
 
         /** Why a test did not pass, although it has violated no property. */

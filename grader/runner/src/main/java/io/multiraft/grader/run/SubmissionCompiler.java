@@ -40,7 +40,7 @@ final class SubmissionCompiler implements LayerCompiler.Compilation {
     public static void main(String[] args) throws IOException {
         List<Path> paths =
                 Stream.of(args).skip(1).map(URI::create).map(Path::of).toList();
-        SourceTree tree = new SourceTree("submission", paths.get(0), args[0]);
+        SourceTree tree = new SourceTree(paths.get(0), args[0]);
         try {
             LayerCompiler.compileInThisProcess(tree, paths.subList(2, paths.size()), paths.get(1));
         } catch (ImplementationException e) {

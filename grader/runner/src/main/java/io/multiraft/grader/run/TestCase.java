@@ -53,11 +53,6 @@ public record TestCase(
     private static final long MIN_OCCURRENCES_TO_JUDGE = 20;
 
     /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */
-    public Optional<String> coverageShortfall(Map<String, Long> coverage, long runs) {
-        return missingCoverage(coverage, runs).map(Text::toString);
-    }
-
-    /** Explains why the coverage of {@code runs} runs is too low for a conclusive result; empty if it is sufficient. */
     public Optional<Text> missingCoverage(Map<String, Long> coverage, long runs) {
         if (runs < MIN_RUNS_TO_JUDGE_COVERAGE) {
             return Optional.empty();

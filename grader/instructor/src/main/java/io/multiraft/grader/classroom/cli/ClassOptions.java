@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.UntrustedText;
@@ -36,12 +37,7 @@ final class ClassOptions {
      * @throws IllegalArgumentException if there is no such lab
      */
     static List<TestCase> testsOf(String lab) {
-        List<TestCase> tests = new TestCatalogue()
-                .all().stream().filter(test -> test.lab().equals(lab)).toList();
-        if (tests.isEmpty()) {
-            throw new IllegalArgumentException("there is no lab named " + lab + "; the labs are lab1 to lab4");
-        }
-        return tests;
+        return new TestCatalogue().ofLab(LabDescription.named(lab).name(), "");
     }
 
     /** The points of a submission in one line; if it was not graded, also the reason. */

@@ -80,7 +80,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                 .filter(test -> test.failure() != null)
                 .min(Comparator.comparing(test -> test.status() != GradeReport.Status.FAILED
                         || test.name().equals(HIDDEN_TESTS_NAME)
-                        || test.failure().message().startsWith(Failure.SKIPPED)));
+                        || test.failure().wasSkipped()));
     }
 
     /** What the student should know about {@code test}; empty if it has passed. */
@@ -147,21 +147,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
 
         private GradeReport.Test withoutSecrets(GradeReport.Test test) {
             Failure failure = test.failure();
-            Failure safe = failure == null
-                    ? null
-                    : new Failure(
-                            failure.property(),
-                            failure.layer(),
-                            failure.message(),
-                            null,
-                            null,
-                            null,
-                            null,
-                            failure.atSeconds(),
-                            failure.atEvent(),
-                            failure.story(),
-                            failure.hint(),
-                            failure.handout());
+            Failure safe = failure == null ? null : failure.withoutFiles();
             return new GradeReport.Test(
                     test.name(),
                     test.title(),

@@ -87,7 +87,9 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
 
     /** {@code lab} and the labs before it. */
     public static List<String> labsUpTo(String lab) {
-        return Stream.of(Layer.values()).map(Layer::lab).distinct()
+        return Stream.of(Layer.values())
+                .map(Layer::lab)
+                .distinct()
                 .filter(each -> each.compareTo(lab) <= 0)
                 .toList();
     }

@@ -4,8 +4,11 @@ package io.multiraft.grader.classroom.table;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,20 +48,25 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
                 remarks.add(Text.format("feedback.team", arrival.team()));
             }
             remarks.addAll(arrival.remarks());
-            if (remarks.stream().noneMatch(remark -> remark.contains("2D needs")) && isHeldBackByRaft(result)) {
-                remarks.add("step 2D needs lab 1, whose tests the submission does not pass");
-            }
+            stepsHeldBack(result)
+                    .forEach(step -> step.extendsLayer()
+                            .map(Layer::lab)
+                            .filter(earlier -> !remarks.contains(StudentCode.describeMissing(step, earlier)))
+                            .ifPresent(earlier -> remarks.add(Text.format(
+                                    "feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())))));
         }
         return new LabGrade(result, result.score(), result.max(), result.status() != Status.ERROR, remarks);
     }
 
-    private static boolean isHeldBackByRaft(SubmissionResult result) {
-        return result.report() != null
-                && result.report().labs().stream()
-                        .flatMap(lab -> lab.steps().stream())
-                        .flatMap(step -> step.tests().stream())
-                        .anyMatch(test -> test.failure() != null
-                                && test.failure().message().startsWith("2D needs"));
+    /** The steps that were not graded, because the submission's own code of an earlier lab fails. */
+    private static Stream<LabStep> stepsHeldBack(SubmissionResult result) {
+        return Stream.ofNullable(result.report())
+                .flatMap(report -> report.labs().stream())
+                .flatMap(lab -> lab.steps().stream())
+                .filter(step -> step.tests().stream()
+                        .anyMatch(
+                                test -> test.failure() != null && test.failure().needsEarlierLab()))
+                .flatMap(step -> LabStep.find(step.step()).stream());
     }
 
     /**
