@@ -2,6 +2,9 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.SnapshotRecord;
@@ -50,7 +53,7 @@ record CommandList(List<ByteString> commands) {
     /**
      * Reads the state from the keyspace of the state machine.
      *
-     * @throws IllegalStateException if the records do not belong together
+     * @throws Violation if the records do not belong together
      */
     static CommandList read(StorageReader storage) {
         List<ByteString> counts = new ArrayList<>();
@@ -63,15 +66,16 @@ record CommandList(List<ByteString> commands) {
                 } else if (record.key().equals(commandKey(commands.size() + 1L))) {
                     commands.add(record.value());
                 } else {
-                    throw new IllegalStateException("command " + (commands.size() + 1) + " is missing");
+                    throw new Violation(
+                            Property.STATE_MACHINE_SAFETY,
+                            Text.of("raft-spec.state-lacks-command", commands.size() + 1));
                 }
             }
         }
         boolean complete =
                 (commands.isEmpty() && counts.isEmpty()) || counts.equals(List.of(countKey(commands.size())));
         if (!complete) {
-            throw new IllegalStateException("there are " + commands.size()
-                    + " commands, but the record with the number of commands is missing or belongs to another state");
+            throw new Violation(Property.STATE_MACHINE_SAFETY, Text.of("raft-spec.state-is-mixed", commands.size()));
         }
         return new CommandList(commands);
     }

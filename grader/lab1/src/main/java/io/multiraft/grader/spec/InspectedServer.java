@@ -2,8 +2,10 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.CountedView;
 import io.multiraft.grader.harness.WriteObservingContext;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -84,7 +86,7 @@ final class InspectedServer implements Node {
     public void start(NodeContext context, Services services) {
         machine = new CommandListMachine(context.storage());
         raft = Objects.requireNonNull(
-                factory.create(config, machine, this::onRoleChange), "RaftFactory.create returned null");
+                factory.create(config, machine, this::onRoleChange), Text.format("raft-spec.no-raft"));
         services.handleTask(PROPOSE, (command, reply) -> {
             propose(command);
             reply.send(ByteString.EMPTY);
@@ -169,7 +171,7 @@ final class InspectedServer implements Node {
     }
 
     /** What the Raft implementation has done wrong to the state machine; empty if nothing. */
-    Optional<String> mistake() {
+    Optional<Text> mistake() {
         return Optional.ofNullable(machine.mistake);
     }
 
@@ -200,7 +202,7 @@ final class InspectedServer implements Node {
     private final class CommandListMachine implements StateMachine {
         private final Storage storage;
         private List<ByteString> commands = new ArrayList<>();
-        private String mistake;
+        private Text mistake;
         private boolean isApplying;
 
         CommandListMachine(Storage storage) {
@@ -211,8 +213,8 @@ final class InspectedServer implements Node {
         private void recover() {
             try {
                 commands = new ArrayList<>(CommandList.read(storage).commands());
-            } catch (IllegalStateException e) {
-                mistake = "n1 has passed wrong data to its state machine: " + e.getMessage();
+            } catch (Violation e) {
+                mistake = e.finding().facts();
             }
         }
 
@@ -224,9 +226,7 @@ final class InspectedServer implements Node {
         @Override
         public void apply(long index, ByteString command) {
             if (isApplying) {
-                mistake =
-                        "The state machine of n1 proposes a command while it applies an entry. Before it has finished,"
-                                + " n1 already passes it the entry at index " + index;
+                mistake = Text.of("raft-spec.applies-while-applying", index);
             }
             isApplying = true;
             if (proposesInCallbacks

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Role;
 import java.util.List;
@@ -95,23 +96,53 @@ final class JudgedServer {
         return RaftSpecification.majority(peers.size() + 1);
     }
 
-    static String name(Role role) {
+    static Text name(Role role) {
         return switch (role) {
-            case FOLLOWER -> "a follower";
-            case CANDIDATE -> "a candidate";
-            case LEADER -> "the leader";
+            case FOLLOWER -> Text.of("raft-spec.a-follower");
+            case CANDIDATE -> Text.of("raft-spec.a-candidate");
+            case LEADER -> Text.of("raft-spec.the-leader");
         };
     }
 
-    static String describeLeader(Optional<String> leader) {
-        return leader.map(address -> address + " is the leader").orElse("the leader is unknown");
+    static Text describeLeader(Optional<String> leader) {
+        return leader.map(address -> Text.of("raft-spec.leader-is", address))
+                .orElse(Text.of("raft-spec.leader-unknown"));
+    }
+
+    /** Like {@link Violation#require}; the finding has the server under test as an argument. */
+    static void require(boolean holds, Property property, Supplier<Text> facts) {
+        if (!holds) {
+            throw violation(property, facts.get());
+        }
+    }
+
+    static Violation violation(Property property, Text facts) {
+        return new Violation(property, Text.concat(facts.asSentence(), Text.of("raft.about-server", "n1")));
+    }
+
+    long term() {
+        return state.term();
+    }
+
+    Role role() {
+        return state.role();
+    }
+
+    long commitIndex() {
+        return state.commitIndex();
+    }
+
+    LogModel log() {
+        return state.log();
+    }
+
+    /** Like the method above, for the property {@code PROTOCOL}. */
+    static void require(boolean holds, Supplier<Text> facts) {
+        require(holds, Property.PROTOCOL, facts);
     }
 
     static void checkReplyTerm(Message request, long actual, long expected) {
-        Violation.unless(
-                actual == expected,
-                actual < expected ? Property.MONOTONICITY : Property.PROTOCOL,
-                () -> "n1 is in term " + expected + ", but its reply to the " + request.methodName() + " contains term "
-                        + actual);
+        Supplier<Text> facts = () -> Text.of("raft-spec.wrong-reply-term", expected, request.methodName(), actual);
+        require(actual == expected, actual < expected ? Property.MONOTONICITY : Property.PROTOCOL, facts);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,18 +66,15 @@ record LogModel(List<LogEntry> entries) {
         return index;
     }
 
-    /** The last entry as traces show it: {@code 3@2} is the entry at index 3 with term 2. */
-    String lastEntry() {
-        return lastIndex() + "@" + lastTerm();
-    }
-
     /** The end of a sentence about this log: "ends with 3@2" or "is empty". */
-    String describeEnd() {
-        return entries.isEmpty() ? "is empty" : "ends with " + lastEntry();
+    Text describeEnd() {
+        return entries.isEmpty()
+                ? Text.of("raft-spec.is-empty")
+                : Text.of("raft-spec.ends-with", lastIndex(), lastTerm());
     }
 
     /** The entries from {@code first} to {@code last} as text: "entry 3" or "entries 3 to 5". */
-    static String describeEntries(long first, long last) {
-        return first == last ? "entry " + first : "entries " + first + " to " + last;
+    static Text describeEntries(long first, long last) {
+        return first == last ? Text.of("raft-spec.entry", first) : Text.of("raft-spec.entries", first, last);
     }
 }

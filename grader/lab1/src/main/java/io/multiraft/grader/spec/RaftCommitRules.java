@@ -2,14 +2,16 @@
 package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.JudgedServer.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The rules for which entries the server may commit, and how it must apply them. */
 final class RaftCommitRules {
@@ -53,67 +55,58 @@ final class RaftCommitRules {
 
     /** A leader that steps down commits nothing any more until a new leader tells it to. */
     void stepDown() {
-        if (n1.state().role() == Role.LEADER) {
+        if (n1.role() == Role.LEADER) {
             n1.become(n1.state().withCommitIndex(knownCommitIndex()));
             dueIndex = 0;
         }
     }
 
     void checkCommitIndex(RaftStatus status) {
-        boolean leads = n1.state().role() == Role.LEADER;
+        boolean leads = n1.role() == Role.LEADER;
         if (leads) {
             n1.become(
                     n1.state().withCommitIndex(RaftSpecification.committable(n1.state(), leaderRules.matchIndices())));
         }
-        Violation.unless(
-                status.commitIndex() >= reportedCommitIndex,
-                Property.MONOTONICITY,
-                () -> "n1's commitIndex must not decrease, but goes back from " + reportedCommitIndex + " to "
-                        + status.commitIndex());
-        Violation.unless(
-                status.commitIndex() <= n1.state().commitIndex(),
+        Supplier<Text> commitDecreased =
+                () -> Text.of("raft-spec.commit-decreased", reportedCommitIndex, status.commitIndex());
+        require(status.commitIndex() >= reportedCommitIndex, Property.MONOTONICITY, commitDecreased);
+        require(
+                status.commitIndex() <= n1.commitIndex(),
                 leads ? Property.LEADER_COMPLETENESS : Property.STATE_MACHINE_SAFETY,
-                () -> "n1's commitIndex must be at most " + n1.state().commitIndex() + ", but is "
-                        + status.commitIndex());
+                () -> leads
+                        ? Text.of("raft-spec.leader-commits-too-much", n1.commitIndex(), status.commitIndex())
+                        : Text.of("raft-spec.follower-commits-too-much", n1.commitIndex(), status.commitIndex()));
         reportedCommitIndex = status.commitIndex();
     }
 
     void checkApplied(RaftStatus status) {
-        Optional<String> mistake = n1.server().mistake();
-        Violation.unless(mistake.isEmpty(), Property.STATE_MACHINE_SAFETY, mistake::orElseThrow);
+        Optional<Text> mistake = n1.server().mistake();
+        require(mistake.isEmpty(), Property.STATE_MACHINE_SAFETY, mistake::orElseThrow);
         List<ByteString> applied = n1.server().appliedCommands();
-        Violation.unless(
-                applied.size() <= n1.state().commitIndex(),
-                Property.STATE_MACHINE_SAFETY,
-                () -> "n1 has applied the entry at index " + applied.size()
-                        + ", but it can only know that the entries up to index "
-                        + n1.state().commitIndex()
-                        + " are committed");
+        Supplier<Text> appliedUncommitted =
+                () -> Text.of("raft-spec.applied-uncommitted", applied.size(), n1.commitIndex());
+        require(applied.size() <= n1.commitIndex(), Property.STATE_MACHINE_SAFETY, appliedUncommitted);
         for (; checkedCommands < applied.size(); checkedCommands++) {
             long index = checkedCommands + 1;
-            Violation.unless(
+            require(
                     applied.get((int) checkedCommands)
-                            .equals(n1.state().log().get(index).getCommand()),
+                            .equals(n1.log().get(index).getCommand()),
                     Property.STATE_MACHINE_SAFETY,
-                    () -> "n1 has applied a wrong command at index " + index);
+                    () -> Text.of("raft-spec.applied-wrong-command", index));
         }
-        Violation.unless(
-                status.lastApplied() == applied.size(),
-                Property.PROTOCOL,
-                () -> "n1's state machine has applied all entries up to index " + applied.size()
-                        + ", but lastApplied is " + status.lastApplied());
+        Supplier<Text> wrongLastApplied =
+                () -> Text.of("raft-spec.wrong-last-applied", applied.size(), status.lastApplied());
+        require(status.lastApplied() == applied.size(), wrongLastApplied);
         checkApplyDelay(applied.size());
     }
 
     private void checkApplyDelay(long applied) {
         if (applied >= dueIndex) {
-            dueIndex = n1.state().commitIndex();
+            dueIndex = n1.commitIndex();
             dueSince = n1.nowMicros();
         }
-        Violation.unless(
-                applied >= dueIndex || n1.nowMicros() - dueSince <= applyDelay,
-                Property.PROTOCOL,
-                () -> "n1 must apply the committed entries up to index " + dueIndex + " within " + applyDelay / MILLI
-                        + " ms after it could commit them, but has applied only those up to index " + applied);
+        Supplier<Text> facts =
+                () -> Text.of("raft-spec.applies-late", dueIndex, applyDelay / MILLI, applied, n1.role());
+        require(applied >= dueIndex || n1.nowMicros() - dueSince <= applyDelay, facts);
     }
 }

@@ -6,12 +6,13 @@ import static io.multiraft.grader.spec.JudgedServer.TOLERANCE;
 import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.spec.JudgedServer.describeLeader;
 import static io.multiraft.grader.spec.JudgedServer.name;
+import static io.multiraft.grader.spec.JudgedServer.require;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.InspectedServer.RoleCall;
 import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.RequestVoteReply;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The rules for terms, roles, votes and the election timer (step 1A). */
 final class RaftElectionRules {
@@ -29,6 +31,7 @@ final class RaftElectionRules {
     private final JudgedServer n1;
     private final RaftLeaderRules leaderRules;
     private final RaftCommitRules commitRules;
+    private final int groupSize;
     private final long electionTimeoutMin;
     private final long electionTimeoutMax;
     private final Set<Long> termsAsCandidate = new HashSet<>();
@@ -45,13 +48,14 @@ final class RaftElectionRules {
         this.n1 = n1;
         this.leaderRules = leaderRules;
         this.commitRules = commitRules;
+        this.groupSize = n1.peers().size() + 1;
         this.electionTimeoutMin = n1.options().electionTimeoutMin().toNanos() / 1_000;
         this.electionTimeoutMax = n1.options().electionTimeoutMax().toNanos() / 1_000;
     }
 
     void onBoot() {
         resetElectionTimer();
-        termAtBoot = n1.state().term();
+        termAtBoot = n1.term();
     }
 
     void onCrash() {
@@ -66,8 +70,8 @@ final class RaftElectionRules {
     }
 
     void adoptTerm(long term) {
-        if (term > n1.state().term()) {
-            if (n1.state().role() == Role.LEADER) {
+        if (term > n1.term()) {
+            if (n1.role() == Role.LEADER) {
                 resetElectionTimer();
             }
             commitRules.stepDown();
@@ -85,16 +89,11 @@ final class RaftElectionRules {
 
     /** Tracks the role changes whose timing is up to the server: starting an election, winning it, stepping down. */
     private void followRoleChanges(RaftStatus status) {
-        if (n1.state().role() != Role.LEADER
-                && status.term() == n1.state().term() + 1
-                && status.role() != Role.FOLLOWER) {
-            Violation.unless(
-                    n1.nowMicros() >= earliestElection,
-                    Property.PROTOCOL,
-                    () -> "n1 starts an election in term " + status.term() + " only "
-                            + (n1.nowMicros() - earliestElection + electionTimeoutMin - SYNC_TIME) / MILLI
-                            + " ms after it had to reset its election timer. The minimum timeout is "
-                            + electionTimeoutMin / MILLI + " ms");
+        if (n1.role() != Role.LEADER && status.term() == n1.term() + 1 && status.role() != Role.FOLLOWER) {
+            long waited = (n1.nowMicros() - earliestElection + electionTimeoutMin - SYNC_TIME) / MILLI;
+            Supplier<Text> tooEarly =
+                    () -> Text.of("raft-spec.election-too-early", status.term(), waited, electionTimeoutMin / MILLI);
+            require(n1.nowMicros() >= earliestElection, tooEarly);
             n1.become(RaftSpecification.startElection(n1.state(), status.term(), "n1"));
             termsAsCandidate.add(status.term());
             votes.clear();
@@ -102,20 +101,16 @@ final class RaftElectionRules {
             electionStartedAt = n1.nowMicros();
             resetElectionTimer();
         }
-        if (n1.state().role() == Role.CANDIDATE
-                && status.role() == Role.LEADER
-                && status.term() == n1.state().term()) {
-            Violation.unless(
-                    votes.size() >= n1.majority(),
-                    Property.ELECTION_SAFETY,
-                    () -> "n1 becomes the leader of term " + n1.state().term() + " with " + votes.size() + " of "
-                            + (n1.peers().size() + 1) + " votes. It needs " + n1.majority());
+        if (n1.role() == Role.CANDIDATE && status.role() == Role.LEADER && status.term() == n1.term()) {
+            Supplier<Text> leaderWithoutMajority = () ->
+                    Text.of("raft-spec.leader-without-majority", n1.term(), votes.size(), groupSize, n1.majority());
+            require(votes.size() >= n1.majority(), Property.ELECTION_SAFETY, leaderWithoutMajority);
             n1.become(n1.state().as(Role.LEADER, Optional.of("n1")));
             leaderRules.onElected();
         }
-        if (n1.state().role() == Role.LEADER
+        if (n1.role() == Role.LEADER
                 && status.role() == Role.FOLLOWER
-                && status.term() == n1.state().term()
+                && status.term() == n1.term()
                 && leaderRules.hasLostMajorityAt(n1.nowMicros())) {
             commitRules.stepDown();
             n1.become(n1.state().as(Role.FOLLOWER, status.leader().map(Object::toString)));
@@ -131,83 +126,61 @@ final class RaftElectionRules {
     }
 
     private void checkTermAndRole(RaftStatus status) {
-        Violation.unless(
-                n1.state().role() != Role.LEADER
-                        || status.role() == Role.FOLLOWER
-                        || status.term() <= n1.state().term(),
-                Property.PROTOCOL,
-                () -> "n1, the leader of term " + n1.state().term() + ", starts an election in term " + status.term()
-                        + ". Only followers and candidates start elections");
-        Violation.unless(
-                status.term() == n1.state().term(),
+        require(
+                n1.role() != Role.LEADER || status.role() == Role.FOLLOWER || status.term() <= n1.term(),
+                () -> Text.of("raft-spec.leader-starts-election", n1.term(), status.term()));
+        require(
+                status.term() == n1.term(),
                 n1.isRestarting() ? Property.DURABILITY : Property.PROTOCOL,
-                () -> "n1 must be in term " + n1.state().term() + ", but is in term " + status.term());
-        Violation.unless(
-                status.role() == n1.state().role(),
-                Property.PROTOCOL,
-                () -> "n1 must be " + name(n1.state().role()) + " in term "
-                        + n1.state().term() + ", but is " + name(status.role()));
-        Violation.unless(
-                n1.state().role() != Role.CANDIDATE
-                        || votes.size() < n1.majority()
-                        || n1.nowMicros() < electedAt + TOLERANCE,
-                Property.PROTOCOL,
-                () -> "n1 has " + votes.size() + " of " + (n1.peers().size() + 1) + " votes for term "
-                        + n1.state().term() + ", but does not become the leader");
+                () -> n1.isRestarting()
+                        ? Text.of("raft-spec.term-lost", n1.term(), status.term())
+                        : Text.of("raft-spec.wrong-term", n1.term(), status.term()));
+        Supplier<Text> wrongRole =
+                () -> Text.of("raft-spec.wrong-role", name(n1.role()), n1.term(), name(status.role()), n1.role());
+        require(status.role() == n1.role(), wrongRole);
+        require(
+                n1.role() != Role.CANDIDATE || votes.size() < n1.majority() || n1.nowMicros() < electedAt + TOLERANCE,
+                () -> Text.of("raft-spec.majority-ignored", votes.size(), groupSize, n1.term()));
     }
 
     private void checkRoleListener(RaftStatus status) {
         List<RoleCall> calls = n1.server().roleCalls();
         if (calls.isEmpty()) {
-            Violation.unless(
+            require(
                     status.role() == Role.FOLLOWER && status.term() == termAtBoot,
-                    Property.PROTOCOL,
-                    () -> "n1 is " + name(status.role()) + " in term " + status.term()
-                            + ", but has not called RoleListener.onRoleChange since its start");
+                    () -> Text.of("raft-spec.listener-never-called", name(status.role()), status.term()));
             return;
         }
         RoleCall last = calls.get(calls.size() - 1);
-        Violation.unless(
-                last.term() == status.term() && last.role() == status.role(),
-                Property.PROTOCOL,
-                () -> "n1 is " + name(status.role()) + " in term " + status.term()
-                        + ", but in its last call of RoleListener.onRoleChange it was " + name(last.role())
-                        + " in term " + last.term());
-        Violation.unless(
-                last.status().term() == last.term() && last.status().role() == last.role(),
-                Property.PROTOCOL,
-                () -> "n1 calls RoleListener.onRoleChange with term " + last.term() + " and role " + last.role()
-                        + ", but during this call Raft.status returns term "
-                        + last.status().term() + " and role " + last.status().role());
+        Supplier<Text> listenerOutdated = () -> Text.of(
+                "raft-spec.listener-outdated", name(status.role()), status.term(), name(last.role()), last.term());
+        require(last.term() == status.term() && last.role() == status.role(), listenerOutdated);
+        RaftStatus during = last.status();
+        Supplier<Text> listenerTooEarly =
+                () -> Text.of("raft-spec.listener-too-early", last.term(), last.role(), during.term(), during.role());
+        require(during.term() == last.term() && during.role() == last.role(), listenerTooEarly);
     }
 
     private void checkLeader(RaftStatus status) {
         Optional<String> leader = status.leader().map(Object::toString);
-        Violation.unless(
-                leader.equals(n1.state().leader()),
-                Property.PROTOCOL,
-                () -> "n1 is in term " + n1.state().term() + ", and "
-                        + describeLeader(n1.state().leader()) + ". But Raft.status says that "
-                        + describeLeader(leader));
+        Optional<String> known = n1.state().leader();
+        Supplier<Text> facts = () ->
+                Text.of("raft-spec.wrong-leader-in-status", n1.term(), describeLeader(known), describeLeader(leader));
+        require(leader.equals(known), facts);
     }
 
     void checkTimers() {
         long now = n1.nowMicros();
-        if (n1.state().role() == Role.CANDIDATE && now > electionStartedAt + TOLERANCE) {
+        if (n1.role() == Role.CANDIDATE && now > electionStartedAt + TOLERANCE) {
             n1.peers()
-                    .forEach(peer -> Violation.unless(
+                    .forEach(peer -> require(
                             leaderRules.lastRequestAt(peer) >= electionStartedAt,
-                            Property.PROTOCOL,
-                            () -> "n1, a candidate of term " + n1.state().term()
-                                    + ", must send RequestVote to all other servers, but has sent none to " + peer));
+                            () -> Text.of("raft-spec.voter-not-asked", n1.term(), peer)));
         }
-        if (n1.state().role() != Role.LEADER) {
-            Violation.unless(
-                    now <= latestElection,
-                    Property.LIVENESS,
-                    () -> "n1 must start an election, because the last event that may reset its election timer was "
-                            + (now - latestElection + electionTimeoutMax + TOLERANCE) / MILLI
-                            + " ms ago, and the maximum timeout is " + electionTimeoutMax / MILLI + " ms");
+        if (n1.role() != Role.LEADER) {
+            long waited = (now - latestElection + electionTimeoutMax + TOLERANCE) / MILLI;
+            Supplier<Text> facts = () -> Text.of("raft-spec.election-overdue", waited, electionTimeoutMax / MILLI);
+            require(now <= latestElection, Property.LIVENESS, facts);
         }
     }
 
@@ -217,8 +190,8 @@ final class RaftElectionRules {
         adoptTerm(request.getTerm());
         ServerState before = n1.state();
         boolean granted = RaftSpecification.grantsVote(n1.state(), request);
-        boolean repeated = request.getTerm() == n1.state().term()
-                && n1.state().votedFor().equals(Optional.of(request.getCandidate()));
+        boolean repeated =
+                request.getTerm() == n1.term() && n1.state().votedFor().equals(Optional.of(request.getCandidate()));
         if (repeated) { // the server may grant the vote again and reset its timer
             latestElection = n1.nowMicros() + electionTimeoutMax + TOLERANCE;
         } else if (granted) {
@@ -228,7 +201,7 @@ final class RaftElectionRules {
         return new ReplyCheck(false, reply -> {
             RequestVoteReply actual = reply.parse(RequestVoteReply.parser());
             checkReplyTerm(message, actual.getTerm(), before.term());
-            Violation.unless(
+            require(
                     repeated || actual.getVoteGranted() == granted,
                     propertyOfWrongVote(before, request),
                     () -> explainVote(before, request, granted));
@@ -247,44 +220,38 @@ final class RaftElectionRules {
                         : Property.PROTOCOL;
     }
 
-    private static String explainVote(ServerState before, RequestVoteRequest request, boolean granted) {
+    private static Text explainVote(ServerState before, RequestVoteRequest request, boolean granted) {
         String candidate = request.getCandidate();
+        Text end = before.log().describeEnd();
         if (granted) {
-            return "n1 must vote for " + candidate + ", but rejects the request. It has not voted in term "
-                    + before.term() + ", and its log " + before.log().describeEnd();
+            return Text.of("raft-spec.vote-denied", candidate, before.term(), end);
         }
-        String reason = request.getTerm() < before.term()
-                ? "it is in term " + before.term()
-                : before.votedFor().isPresent()
-                        ? "it has already voted for " + before.votedFor().get()
-                        : "its own log " + before.log().describeEnd() + " and is more up-to-date";
-        return "n1 must not vote for " + candidate + " in term " + request.getTerm() + ", because " + reason
-                + ". But it grants the vote";
+        Text reason = request.getTerm() < before.term()
+                ? Text.of("raft-spec.vote-in-older-term", before.term())
+                : before.votedFor()
+                        .map(other -> Text.of("raft-spec.second-vote", other))
+                        .orElse(Text.of("raft-spec.vote-for-stale-log", end));
+        return Text.of("raft-spec.vote-granted", candidate, request.getTerm(), reason);
     }
 
     void receiveVote(String voter, long term, RequestVoteReply reply) {
         adoptTerm(reply.getTerm());
-        if (reply.getVoteGranted() && term == n1.state().term() && n1.state().role() == Role.CANDIDATE) {
+        if (reply.getVoteGranted() && term == n1.term() && n1.role() == Role.CANDIDATE) {
             countVote(voter);
         }
     }
 
     void checkSentVoteRequest(RequestVoteRequest request) {
-        Violation.unless(
-                termsAsCandidate.contains(request.getTerm()),
-                Property.PROTOCOL,
-                () -> "n1 asks for votes in term " + request.getTerm() + ", but is not a candidate of this term");
-        if (request.getTerm() == n1.state().term()) {
-            Violation.unless(
-                    request.getLastLogIndex() == n1.state().log().lastIndex()
-                            && request.getLastLogTerm() == n1.state().log().lastTerm()
-                            && request.getCandidate().equals("n1"),
-                    Property.PROTOCOL,
-                    () -> request.getCandidate().equals("n1")
-                            ? "n1's log " + n1.state().log().describeEnd() + ", but its RequestVote says "
-                                    + request.getLastLogIndex() + "@" + request.getLastLogTerm()
-                            : "n1 must name itself as the candidate, but its RequestVote says \""
-                                    + request.getCandidate() + "\"");
+        Supplier<Text> asksWithoutCandidacy = () -> Text.of("raft-spec.asks-without-candidacy", request.getTerm());
+        require(termsAsCandidate.contains(request.getTerm()), asksWithoutCandidacy);
+        if (request.getTerm() == n1.term()) {
+            String candidate = request.getCandidate();
+            require(candidate.equals("n1"), () -> Text.of("raft-spec.wrong-candidate", candidate));
+            long index = request.getLastLogIndex();
+            long term = request.getLastLogTerm();
+            Supplier<Text> facts =
+                    () -> Text.of("raft-spec.wrong-last-entry", n1.log().describeEnd(), index, term);
+            require(index == n1.log().lastIndex() && term == n1.log().lastTerm(), facts);
         }
     }
 }

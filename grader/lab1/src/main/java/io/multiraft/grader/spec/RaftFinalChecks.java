@@ -2,25 +2,27 @@
 package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.JudgedServer.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.spec.RaftStep.CommandSize;
 import io.multiraft.grader.spec.RaftStep.Wait;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks after the last step whether the server's log is correct and whether the server still works. The requests for
  * this may change the server's state, because no steps follow.
  */
 final class RaftFinalChecks {
-    private static final long RECOVERY_TIMEOUT = 5_000 * MILLI;
+    private static final long RECOVERY_SECONDS = 5;
+    private static final long RECOVERY_TIMEOUT = RECOVERY_SECONDS * 1_000 * MILLI;
 
     /** How long the test waits for a leader to start sending a snapshot to a follower that needs one. */
     private static final long SNAPSHOT_START_TIMEOUT = 200 * MILLI;
@@ -62,22 +64,22 @@ final class RaftFinalChecks {
     record Extras(boolean electionTimer, boolean secondVote, boolean constantReads) {}
 
     void examine(Extras extras) {
-        test.record("Now the test checks whether n1 still works.");
+        test.record(Text.of("raft-spec.final-checks"));
         if (peers.isEmpty()) {
             test.runUntil(RECOVERY_TIMEOUT, () -> isLeader() && readJudge.hasNoPendingReads());
-            Violation.unless(readJudge.hasNoPendingReads(), Property.LIVENESS, readJudge::describeUnansweredRead);
+            require(readJudge.hasNoPendingReads(), Property.LIVENESS, readJudge::describeUnansweredRead);
             return;
         }
         if (profile.hasRestarts() && extras.secondVote()) {
             test.restart(false);
             requestSecondVote();
-        } else if (n1.state().role() == Role.LEADER) {
+        } else if (n1.role() == Role.LEADER) {
             examineLeader(extras);
         } else if (extras.electionTimer()) {
             test.waitFor(Wait.LONGEST);
         }
         leaders.completeLog();
-        expectSnapshotsClosed("n1 is not the leader");
+        expectSnapshotsClosed(Text.of("raft-spec.not-the-leader"));
         if (profile.hasRestarts()) {
             test.restart(false);
             leaders.completeLog();
@@ -109,18 +111,17 @@ final class RaftFinalChecks {
         }
         bringFollowersUpToDate();
         if (isLeader()) {
-            expectSnapshotsClosed("All followers of n1 are up to date");
+            expectSnapshotsClosed(Text.of("raft-spec.followers-up-to-date"));
         }
     }
 
     private void bringFollowersUpToDate() {
         long end = n1.nowMicros() + RECOVERY_TIMEOUT;
         while (isLeader() && !(followersAreUpToDate() && readJudge.hasNoPendingReads())) {
-            if (n1.nowMicros() > end) {
-                throw new Violation(
-                        Property.LIVENESS,
-                        followersAreUpToDate() ? readJudge.describeUnansweredRead() : describeStall());
-            }
+            require(
+                    n1.nowMicros() <= end,
+                    Property.LIVENESS,
+                    () -> followersAreUpToDate() ? readJudge.describeUnansweredRead() : describeStall());
             scriptedFollowers.replyToPendingRequests(peers, Set.of());
             test.run(2 * MILLI);
         }
@@ -144,16 +145,15 @@ final class RaftFinalChecks {
             test.run(5 * MILLI);
         }
         test.propose(CommandSize.USUAL);
-        long index = n1.state().log().lastIndex();
+        long index = n1.log().lastIndex();
         long end = n1.nowMicros() + RECOVERY_TIMEOUT;
         while (isLeader() && n1.server().appliedCommands().size() < index) {
-            Violation.unless(
+            require(
                     n1.nowMicros() < end,
                     Property.LIVENESS,
-                    () -> "n1 must commit and apply entry " + index
-                            + ", because a majority of the servers replies to all requests. But it has not applied it "
-                            + RECOVERY_TIMEOUT / 1_000 / MILLI + " s after the proposal"
-                            + (isSendingSnapshotTo(slowest) ? ", while it sends a snapshot to " + slowest.name() : ""));
+                    () -> isSendingSnapshotTo(slowest)
+                            ? Text.of("raft-spec.snapshot-blocks-commit", index, RECOVERY_SECONDS, slowest.name())
+                            : Text.of("raft-spec.no-commit", index, RECOVERY_SECONDS));
             scriptedFollowers.replyToPendingRequests(followers.subList(0, n1.majority() - 1), Set.of());
             scriptedFollowers.replyToPendingRequests(
                     followers.subList(n1.majority() - 1, peers.size()), Set.of("InstallSnapshot"));
@@ -163,7 +163,7 @@ final class RaftFinalChecks {
 
     /** 2D 5: the leader must complete its reads even if new ones arrive all the time. */
     private void examineConstantReads() {
-        test.record("Reads arrive all the time, one every " + READ_INTERVAL + " microseconds.");
+        test.record(Text.of("raft-spec.constant-reads", READ_INTERVAL));
         ReadJudge.Read first = readJudge.recordArrival();
         n1.server().addRead(first, Optional.empty());
         for (int i = 0; i < CONSTANT_READS && isLeader(); i++) {
@@ -174,16 +174,12 @@ final class RaftFinalChecks {
         }
         test.submit(InspectedServer.READ, ByteString.EMPTY);
         test.run(MILLI);
-        Violation.unless(
-                !isLeader() || !readJudge.isPending(first),
-                Property.LIVENESS,
-                () -> "n1 must return a read index for the first of these reads, because all other servers reply to all"
-                        + " requests. But it has not done so " + CONSTANT_READS * READ_INTERVAL / MILLI
-                        + " ms after this read arrived");
+        Supplier<Text> facts = () -> Text.of("raft-spec.read-starved", CONSTANT_READS * READ_INTERVAL / MILLI);
+        require(!isLeader() || !readJudge.isPending(first), Property.LIVENESS, facts);
     }
 
     private boolean isLeader() {
-        return n1.state().role() == Role.LEADER;
+        return n1.role() == Role.LEADER;
     }
 
     private static boolean isSendingSnapshotTo(ScriptedRaftPeer peer) {
@@ -199,31 +195,30 @@ final class RaftFinalChecks {
                         && peer.commitIndex() == leader.commitIndex());
     }
 
-    private String describeStall() {
-        ServerState leader = n1.state();
-        StringBuilder facts = new StringBuilder("n1 is the leader of term " + leader.term() + ", and its log "
-                + leader.log().describeEnd() + " (committed: " + leader.commitIndex()
-                + "). All other servers have replied to its requests for " + RECOVERY_TIMEOUT / 1_000 / MILLI
-                + " s, but not all of them are up to date:");
-        for (ScriptedRaftPeer peer : peers) {
-            facts.append(' ')
-                    .append(peer.name())
-                    .append("'s log ")
-                    .append(peer.state().log().describeEnd())
-                    .append(" (committed: ")
-                    .append(peer.state().commitIndex())
-                    .append(").");
-        }
-        return facts.toString();
+    private Text describeStall() {
+        List<Text> logs = peers.stream()
+                .map(peer -> Text.of(
+                        "raft-spec.follower-log",
+                        peer.name(),
+                        peer.state().log().describeEnd(),
+                        peer.state().commitIndex()))
+                .toList();
+        return Text.of(
+                "raft-spec.followers-lag",
+                n1.term(),
+                n1.log().describeEnd(),
+                n1.commitIndex(),
+                RECOVERY_SECONDS,
+                Text.sentences(logs));
     }
 
     /** A server must soon close all snapshots when it does not send them any more. */
-    private void expectSnapshotsClosed(String reason) {
-        if (!test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0)) {
-            throw new Violation(
-                    Property.SIZE_BUDGET,
-                    reason + ", but " + CLEANUP_TIMEOUT / MILLI + " ms later n1 still has "
-                            + Quantity.of(n1.server().openSnapshots(), "open snapshot"));
-        }
+    private void expectSnapshotsClosed(Text reason) {
+        Supplier<Text> facts = () -> Text.of(
+                "raft-spec.snapshots-open",
+                reason,
+                CLEANUP_TIMEOUT / MILLI,
+                n1.server().openSnapshots());
+        require(test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0), Property.SIZE_BUDGET, facts);
     }
 }

@@ -75,7 +75,7 @@ final class RaftJudge implements Observer {
 
     /** Whether the server is the leader, and only a message may change this during the next {@code micros}. */
     boolean mustRemainLeaderFor(long micros) {
-        return n1.state().role() == Role.LEADER && !leaderRules.hasLostMajorityAt(n1.nowMicros() + micros);
+        return n1.role() == Role.LEADER && !leaderRules.hasLostMajorityAt(n1.nowMicros() + micros);
     }
 
     // ==== Boot and crash =============================================================================================
@@ -124,7 +124,7 @@ final class RaftJudge implements Observer {
         commitRules.checkCommitIndex(status);
         commitRules.checkApplied(status);
         electionRules.checkTimers();
-        if (n1.state().role() == Role.LEADER) {
+        if (n1.role() == Role.LEADER) {
             leaderRules.checkHeartbeats();
         }
     }

@@ -3,10 +3,11 @@ package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.JudgedServer.TOLERANCE;
+import static io.multiraft.grader.spec.JudgedServer.require;
+import static io.multiraft.grader.spec.JudgedServer.violation;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import java.util.Collection;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The rules for what a leader sends: heartbeats and entries. Tracks what its followers have acknowledged. */
 final class RaftLeaderRules {
@@ -44,7 +46,7 @@ final class RaftLeaderRules {
     }
 
     void onElected() {
-        termsAsLeader.add(n1.state().term());
+        termsAsLeader.add(n1.term());
         matchIndex.clear();
         lastMatchAt.clear();
         for (String peer : n1.peers()) {
@@ -70,7 +72,7 @@ final class RaftLeaderRules {
 
     /** Notes a reply to a request of {@code term}; returns false if the server is not the leader of this term. */
     boolean acceptReply(String follower, long term) {
-        boolean isCurrent = term == n1.state().term() && n1.state().role() == Role.LEADER;
+        boolean isCurrent = term == n1.term() && n1.role() == Role.LEADER;
         if (isCurrent) {
             lastReplyAt.put(follower, n1.nowMicros());
         }
@@ -95,86 +97,74 @@ final class RaftLeaderRules {
     void checkHeartbeats() {
         long now = n1.nowMicros();
         for (String peer : n1.peers()) {
-            Violation.unless(
-                    now - lastRequestAt.get(peer) <= n1.heartbeatInterval() + TOLERANCE,
-                    Property.LIVENESS,
-                    () -> "n1, the leader of term " + n1.state().term() + ", must send " + peer + " a heartbeat every "
-                            + n1.heartbeatInterval() / MILLI
-                            + " ms, and immediately after its election. But the next one is overdue");
+            Supplier<Text> facts =
+                    () -> Text.of("raft-spec.heartbeat-overdue", n1.term(), peer, n1.heartbeatInterval() / MILLI);
+            require(now - lastRequestAt.get(peer) <= n1.heartbeatInterval() + TOLERANCE, Property.LIVENESS, facts);
         }
     }
 
     boolean isFromCurrentLeader(long term, String rpc) {
-        Violation.unless(
-                termsAsLeader.contains(term),
-                Property.ELECTION_SAFETY,
-                () -> "n1 sends " + rpc + " in term " + term + ", but is not the leader of this term");
-        return term == n1.state().term() && n1.state().role() == Role.LEADER;
+        Supplier<Text> facts = () -> Text.of("raft-spec.sends-without-leadership", rpc, term);
+        require(termsAsLeader.contains(term), Property.ELECTION_SAFETY, facts);
+        return term == n1.term() && n1.role() == Role.LEADER;
     }
 
     void checkSentAppendEntries(String follower, AppendEntriesRequest request) {
         if (!isFromCurrentLeader(request.getTerm(), "AppendEntries")) {
             return;
         }
-        Violation.unless(
-                matchIndex.containsKey(follower),
-                Property.PROTOCOL,
-                () -> "n1 sends an AppendEntries to " + follower + ", which is not one of its followers");
-        LogModel log = n1.state().log();
+        require(matchIndex.containsKey(follower), () -> Text.of("raft-spec.not-a-follower", follower));
+        LogModel log = n1.log();
         long prev = request.getPrevLogIndex();
         long last = prev + request.getEntriesCount();
-        Violation.unless(
-                last <= log.lastIndex()
-                        && log.matches(prev, request.getPrevLogTerm())
-                        && log.entries().subList((int) prev, (int) last).equals(request.getEntriesList()),
-                Property.LOG_MATCHING,
-                () -> "n1, the leader of term " + request.getTerm() + ", sends " + follower
-                        + " an AppendEntries that differs from its own log: prev_log_index " + prev
-                        + ", prev_log_term " + request.getPrevLogTerm() + ", "
-                        + Quantity.of(request.getEntriesCount(), "entry") + ". "
-                        + (prev < 0 || prev > log.lastIndex() || last > log.lastIndex()
-                                ? "Its log " + log.describeEnd()
-                                : log.matches(prev, request.getPrevLogTerm())
-                                        ? "The request must contain the terms and commands of "
-                                                + LogModel.describeEntries(prev + 1, last)
-                                        : "prev_log_term must be " + log.term(prev)));
+        long prevTerm = request.getPrevLogTerm();
+        boolean matches = log.matches(prev, prevTerm);
+        if (last > log.lastIndex()
+                || !matches
+                || !log.entries().subList((int) prev, (int) last).equals(request.getEntriesList())) {
+            Text difference = prev < 0 || last > log.lastIndex()
+                    ? Text.of("raft-spec.its-log", log.describeEnd())
+                    : matches
+                            ? Text.of("raft-spec.must-contain", LogModel.describeEntries(prev + 1, last))
+                            : Text.of("raft-spec.must-be-prev-term", log.term(prev));
+            throw violation(
+                    Property.LOG_MATCHING,
+                    Text.of(
+                            "raft-spec.request-differs-from-log",
+                            n1.term(),
+                            follower,
+                            prev,
+                            prevTerm,
+                            last - prev,
+                            difference));
+        }
         checkPayload(
                 "AppendEntries",
                 request.getEntriesList().stream()
                         .map(entry -> entry.getCommand().size())
                         .toList());
         checkNotAlreadyAcknowledged(follower, prev, last);
-        Violation.unless(
-                request.getLeaderCommit() <= n1.state().commitIndex()
-                        && request.getLeader().equals("n1"),
-                Property.LEADER_COMPLETENESS,
-                () -> request.getLeader().equals("n1")
-                        ? "n1 sends leader_commit " + request.getLeaderCommit()
-                                + ", but may commit its log only up to index "
-                                + n1.state().commitIndex()
-                        : "n1 sends an AppendEntries with the leader \"" + request.getLeader()
-                                + "\" instead of its own address");
+        Supplier<Text> wrongLeader = () -> Text.of("raft-spec.wrong-leader-in-request", request.getLeader());
+        require(request.getLeader().equals("n1"), Property.LEADER_COMPLETENESS, wrongLeader);
+        Supplier<Text> tooMuch =
+                () -> Text.of("raft-spec.announces-too-much", request.getLeaderCommit(), n1.commitIndex());
+        require(request.getLeaderCommit() <= n1.commitIndex(), Property.LEADER_COMPLETENESS, tooMuch);
     }
 
     /** Step 1B, and 1D 8: limits the size of the entries or records in a request, unless there is only one. */
     void checkPayload(String rpc, List<Integer> sizes) {
         int bytes = sizes.stream().mapToInt(Integer::intValue).sum();
-        Violation.unless(
-                sizes.size() <= 1 || bytes <= n1.options().maxPayloadBytes(),
-                Property.SIZE_BUDGET,
-                () -> "n1 sends an " + rpc + " with " + sizes.size() + " items of " + bytes
-                        + " bytes in total, but maxPayloadBytes is "
-                        + n1.options().maxPayloadBytes());
+        int limit = n1.options().maxPayloadBytes();
+        Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, sizes.size(), bytes, limit);
+        require(sizes.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
     }
 
     /** 1B 15: nextIndex is always higher than matchIndex, even after a stale reply. */
     private void checkNotAlreadyAcknowledged(String follower, long prev, long last) {
         boolean hasJustAcknowledged = lastMatchAt.getOrDefault(follower, -1L) == n1.nowMicros();
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);
-        Violation.unless(
-                last == prev || prev >= acknowledged,
-                Property.RPC_BUDGET,
-                () -> "n1 sends " + follower + " " + LogModel.describeEntries(prev + 1, last) + ", but " + follower
-                        + " has already acknowledged all entries up to index " + acknowledged);
+        Supplier<Text> facts = () -> Text.of(
+                "raft-spec.resends-acknowledged", follower, LogModel.describeEntries(prev + 1, last), acknowledged);
+        require(last == prev || prev >= acknowledged, Property.RPC_BUDGET, facts);
     }
 }

@@ -4,14 +4,14 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.spec.JudgedServer.describeLeader;
 import static io.multiraft.grader.spec.JudgedServer.name;
+import static io.multiraft.grader.spec.JudgedServer.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.InspectedServer.Proposed;
 import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Proposal;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The rules for the server's own log: proposals, incoming AppendEntries, compaction, and the bytes that it writes. */
 final class RaftLogRules {
@@ -57,92 +58,66 @@ final class RaftLogRules {
     private void checkProposal(Proposed proposed) {
         int size = proposed.command().size();
         if (proposed.result() instanceof Proposal.Accepted accepted) {
-            Violation.unless(
-                    n1.state().role() == Role.LEADER,
-                    Property.PROTOCOL,
-                    () -> "n1 accepts a command, but is " + name(n1.state().role()) + " in term "
-                            + n1.state().term());
-            Violation.unless(
-                    size <= n1.options().maxCommandBytes(),
-                    Property.SIZE_BUDGET,
-                    () -> "n1 accepts a command of " + size + " bytes, but maxCommandBytes is "
-                            + n1.options().maxCommandBytes());
-            if (accepted.index() == n1.state().log().lastIndex() + 2) {
+            Supplier<Text> acceptsWithoutLeadership =
+                    () -> Text.of("raft-spec.accepts-without-leadership", name(n1.role()), n1.term());
+            require(n1.role() == Role.LEADER, acceptsWithoutLeadership);
+            Supplier<Text> acceptsLargeCommand = () -> Text.of(
+                    "raft-spec.accepts-large-command", size, n1.options().maxCommandBytes());
+            require(size <= n1.options().maxCommandBytes(), Property.SIZE_BUDGET, acceptsLargeCommand);
+            if (accepted.index() == n1.log().lastIndex() + 2) {
                 appendNoOp();
             }
-            Violation.unless(
-                    accepted.index() == n1.state().log().lastIndex() + 1
-                            && accepted.term() == n1.state().term(),
-                    Property.PROTOCOL,
-                    () -> "n1 accepts a command as entry " + accepted.index() + "@" + accepted.term() + ", but the next"
-                            + " entry of its log is " + (n1.state().log().lastIndex() + 1) + "@"
-                            + n1.state().term());
+            long next = n1.log().lastIndex() + 1;
+            Supplier<Text> wrongEntry =
+                    () -> Text.of("raft-spec.wrong-proposed-entry", accepted.index(), accepted.term(), next, n1.term());
+            require(accepted.index() == next && accepted.term() == n1.term(), wrongEntry);
             appendToLeadersLog(proposed.command());
         } else if (proposed.result() instanceof Proposal.NotLeader notLeader) {
             Optional<String> hint = notLeader.leaderHint().map(Object::toString);
-            Violation.unless(
-                    n1.state().role() != Role.LEADER,
-                    Property.PROTOCOL,
-                    () -> "n1 is the leader of term " + n1.state().term() + ", but replies NotLeader to a command");
-            Violation.unless(
-                    hint.equals(n1.state().leader()),
-                    Property.PROTOCOL,
-                    () -> "n1 is in term " + n1.state().term() + ", and "
-                            + describeLeader(n1.state().leader()) + ". But its NotLeader says that "
-                            + describeLeader(hint));
+            require(n1.role() != Role.LEADER, () -> Text.of("raft-spec.leader-refuses-command", n1.term()));
+            Optional<String> known = n1.state().leader();
+            Supplier<Text> wrongHint = () ->
+                    Text.of("raft-spec.wrong-leader-hint", n1.term(), describeLeader(known), describeLeader(hint));
+            require(hint.equals(known), wrongHint);
         } else {
-            Violation.unless(
-                    size > n1.options().maxCommandBytes(),
-                    Property.PROTOCOL,
-                    () -> "n1 replies TooLarge to a command of " + size + " bytes, but maxCommandBytes is "
-                            + n1.options().maxCommandBytes());
+            Supplier<Text> refusesSmallCommand = () -> Text.of(
+                    "raft-spec.refuses-small-command", size, n1.options().maxCommandBytes());
+            require(size > n1.options().maxCommandBytes(), refusesSmallCommand);
         }
     }
 
     /** A leader needs at most one no-op in its term, see 2D 1. */
     private void appendNoOp() {
-        Violation.unless(
-                termsWithNoOp.add(n1.state().term()),
-                Property.SIZE_BUDGET,
-                () -> "n1, the leader of term " + n1.state().term() + ", reports a log index that is 1 too high for the"
-                        + " proposed commands and one no-op. Only one no-op is permitted in each term");
+        require(termsWithNoOp.add(n1.term()), Property.SIZE_BUDGET, () -> Text.of("raft-spec.second-no-op", n1.term()));
         appendToLeadersLog(ByteString.EMPTY);
     }
 
     private void appendToLeadersLog(ByteString command) {
         n1.become(n1.state()
-                .withLog(n1.state()
-                        .log()
+                .withLog(n1.log()
                         .plus(List.of(LogEntry.newBuilder()
-                                .setTerm(n1.state().term())
+                                .setTerm(n1.term())
                                 .setCommand(command)
                                 .build()))));
     }
 
     private void checkLog(RaftStatus status, long installedIndex) {
-        if (n1.state().role() == Role.LEADER
-                && status.lastIndex() == n1.state().log().lastIndex() + 1) {
+        if (n1.role() == Role.LEADER && status.lastIndex() == n1.log().lastIndex() + 1) {
             appendNoOp();
         }
-        Violation.unless(
-                status.lastIndex() == n1.state().log().lastIndex(),
+        require(
+                status.lastIndex() == n1.log().lastIndex(),
                 n1.isRestarting() ? Property.DURABILITY : Property.LOG_MATCHING,
-                () -> "n1's log must end at index " + n1.state().log().lastIndex()
-                        + ", but Raft.status says that it ends at index " + status.lastIndex());
+                () -> n1.isRestarting()
+                        ? Text.of("raft-spec.log-lost", n1.log().lastIndex(), status.lastIndex())
+                        : Text.of("raft-spec.wrong-log-end", n1.log().lastIndex(), status.lastIndex(), n1.role()));
         long removable = Math.max(n1.server().mayBeCompactedUpTo(), installedIndex);
-        Violation.unless(
+        require(
                 n1.isRestarting() || status.firstIndex() <= Math.max(removable, previousCompactedIndex) + 1,
-                Property.PROTOCOL,
-                () -> "n1 may compact its log up to index " + removable + ", but its first entry has index "
-                        + status.firstIndex() + ". Only Raft.compact, and a snapshot that includes more than the"
-                        + " committed entries, may remove entries from the start of the log");
+                () -> Text.of("raft-spec.compacted-too-much", removable, status.firstIndex()));
         long mustBeRemoved = n1.server().mustBeCompactedUpTo();
-        Violation.unless(
-                status.firstIndex() > mustBeRemoved,
-                Property.SIZE_BUDGET,
-                () -> "n1 was not the leader when its service asked it to compact its log up to and including index "
-                        + mustBeRemoved + ". So it must remove these entries at once, but its first entry has index "
-                        + status.firstIndex());
+        Supplier<Text> notCompacted = () -> Text.of("raft-spec.not-compacted", mustBeRemoved, status.firstIndex());
+        require(status.firstIndex() > mustBeRemoved, Property.SIZE_BUDGET, notCompacted);
         previousCompactedIndex = status.firstIndex() - 1;
     }
 
@@ -150,31 +125,29 @@ final class RaftLogRules {
     private void checkWrites() {
         long written = n1.server().takeBytesWritten();
         if (checksWrites && written > WRITE_ALLOWANCE) {
-            long known = n1.state().log().commonPrefix(savedLog);
-            long appended = n1.state().log().entries().stream()
+            long known = n1.log().commonPrefix(savedLog);
+            long appended = n1.log().entries().stream()
                     .skip(known)
                     .mapToLong(LogEntry::getSerializedSize)
                     .sum();
-            Violation.unless(
-                    written <= 2 * appended + WRITE_ALLOWANCE,
-                    Property.SIZE_BUDGET,
-                    () -> "n1 has appended " + Quantity.of(n1.state().log().lastIndex() - known, "entry") + " with "
-                            + appended + " bytes to its log, but has written " + written + " bytes to its storage");
+            Supplier<Text> facts =
+                    () -> Text.of("raft-spec.writes-too-much", n1.log().lastIndex() - known, appended, written);
+            require(written <= 2 * appended + WRITE_ALLOWANCE, Property.SIZE_BUDGET, facts);
         }
-        savedLog = n1.state().log();
+        savedLog = n1.log();
     }
 
     // ==== AppendEntries from a leader ================================================================================
 
     ReplyCheck receiveAppendEntries(Message message, AppendEntriesRequest request) {
-        if (request.getTerm() >= n1.state().term()) {
+        if (request.getTerm() >= n1.term()) {
             electionRules.adoptTerm(request.getTerm());
             electionRules.resetElectionTimer();
         }
         ServerState before = n1.state();
         RaftSpecification.Transition<AppendEntriesReply> expected =
                 RaftSpecification.appendEntries(n1.state(), request);
-        boolean compacted = request.getTerm() == n1.state().term() && request.getPrevLogIndex() < n1.compactedIndex();
+        boolean compacted = request.getTerm() == n1.term() && request.getPrevLogIndex() < n1.compactedIndex();
         if (!compacted) {
             n1.become(expected.next());
         }
@@ -187,7 +160,7 @@ final class RaftLogRules {
                                 : RaftSpecification.followLeader(before, request.getTerm(), request.getLeader()));
             }
             checkReplyTerm(message, actual.getTerm(), before.term());
-            Violation.unless(
+            require(
                     compacted || actual.getSuccess() == expected.reply().getSuccess(),
                     n1.isRestarting() ? Property.DURABILITY : Property.PROTOCOL,
                     () -> explainAppend(before, request, expected.reply().getSuccess()));
@@ -197,21 +170,18 @@ final class RaftLogRules {
         });
     }
 
-    private static String explainAppend(ServerState before, AppendEntriesRequest request, boolean success) {
-        long prev = request.getPrevLogIndex();
+    private static Text explainAppend(ServerState before, AppendEntriesRequest request, boolean success) {
         if (request.getTerm() < before.term()) {
-            return "n1 is in term " + before.term() + " and must reject a request of term " + request.getTerm()
-                    + ", but accepts it";
+            return Text.of("raft-spec.accepts-older-term", before.term(), request.getTerm());
         }
-        String termDetails = prev == 0
-                ? ""
-                : " and prev_log_term is " + request.getPrevLogTerm()
-                        + (prev > before.log().lastIndex()
-                                ? ". n1's log ends at index " + before.log().lastIndex()
-                                : ". n1's entry at this index has term "
-                                        + before.log().term(prev));
-        return "prev_log_index is " + prev + termDetails + ". So n1 must " + (success ? "accept" : "reject")
-                + " the request, but does not";
+        long prev = request.getPrevLogIndex();
+        LogModel log = before.log();
+        Text facts = prev == 0
+                ? Text.of("raft-spec.prev-at-start", prev)
+                : prev > log.lastIndex()
+                        ? Text.of("raft-spec.prev-beyond-log", prev, request.getPrevLogTerm(), log.lastIndex())
+                        : Text.of("raft-spec.prev-in-log", prev, request.getPrevLogTerm(), log.term(prev));
+        return Text.sentences(facts, success ? Text.of("raft-spec.must-accept") : Text.of("raft-spec.must-reject"));
     }
 
     /**
@@ -225,18 +195,14 @@ final class RaftLogRules {
         RaftSpecification.Hint hint = RaftSpecification.hint(log, prevLogIndex);
         long term = hint.conflictTerm();
         long first = hint.conflictIndex();
-        Violation.unless(
-                (reply.getConflictTerm() == 0 || reply.getConflictTerm() == term)
-                        && reply.getConflictIndex() >= first
-                        && reply.getConflictIndex() <= Math.max(first, compactedIndex + 1),
-                Property.PROTOCOL,
-                () -> (prevLogIndex > log.lastIndex()
-                                ? "n1's log ends at index " + log.lastIndex() + ", before prev_log_index "
-                                        + prevLogIndex
-                                : "n1's entry at prev_log_index " + prevLogIndex + " has term " + term
-                                        + ", and the first entry of this term has index " + first)
-                        + ". So a hint must be conflict_term " + term + " and conflict_index " + first
-                        + ", but it is conflict_term " + reply.getConflictTerm() + " and conflict_index "
-                        + reply.getConflictIndex());
+        Text actual = prevLogIndex > log.lastIndex()
+                ? Text.of("raft-spec.log-too-short", log.lastIndex(), prevLogIndex)
+                : Text.of("raft-spec.conflicting-entry", prevLogIndex, term, first);
+        long hintTerm = reply.getConflictTerm();
+        long index = reply.getConflictIndex();
+        Supplier<Text> facts = () -> Text.of("raft-spec.wrong-conflict-hint", actual, term, first, hintTerm, index);
+        require(
+                (hintTerm == 0 || hintTerm == term) && index >= first && index <= Math.max(first, compactedIndex + 1),
+                facts);
     }
 }

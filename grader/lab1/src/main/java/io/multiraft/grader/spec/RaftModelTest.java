@@ -12,6 +12,7 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.RaftStep.CommandSize;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
@@ -20,7 +21,6 @@ import io.multiraft.raft.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -135,7 +135,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     // ==== Steps ======================================================================================================
 
     private void execute(RaftStep step) {
-        boolean wasCandidate = judge.state().role() == Role.CANDIDATE;
+        boolean wasCandidate = n1.role() == Role.CANDIDATE;
         if (step instanceof RaftStep.Wait wait) {
             waitFor(wait);
         } else if (step instanceof RaftStep.Propose proposal) {
@@ -153,8 +153,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         } else if (!peers.isEmpty()) {
             letPeersAct(step);
         }
-        if (wasCandidate && judge.state().role() == Role.LEADER) {
-            record("n1 is now the leader of term " + judge.state().term() + ".");
+        if (wasCandidate && n1.role() == Role.LEADER) {
+            record(Text.of("raft-spec.now-leader", n1.term()));
         }
     }
 
@@ -195,12 +195,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     void waitFor(RaftStep.Wait wait) {
         long heartbeatMillis = config.options().heartbeatInterval().toMillis();
         long millis = Math.max(1, wait.millis() * heartbeatMillis / HEARTBEAT_MILLIS[0]);
-        Role before = judge.state().role();
-        long term = judge.state().term();
+        Role before = n1.role();
+        long term = n1.term();
         recordWait(millis, () -> run(millis * MILLI));
-        if (judge.state().role() != before || judge.state().term() != term) {
-            record("n1 is now a " + judge.state().role().toString().toLowerCase(Locale.ROOT) + " in term "
-                    + judge.state().term() + ".");
+        if (n1.role() != before || n1.term() != term) {
+            record(Text.of(
+                    "raft-spec.new-role",
+                    n1.role() == Role.LEADER ? Text.of("raft-spec.a-leader") : JudgedServer.name(n1.role()),
+                    n1.term()));
         }
     }
 
@@ -222,15 +224,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     void propose(CommandSize size) {
         ByteString command = newCommand(size);
-        record("The service proposes a command of " + command.size() + " bytes.");
+        record(Text.of("raft-spec.proposes", command.size()));
         submit(InspectedServer.PROPOSE, command);
         run(MILLI);
     }
 
     /** Keeps the server busy with proposals. It must still meet its other deadlines, for example for heartbeats. */
     private void proposeRegularly() {
-        record("The service proposes a command every " + PROPOSAL_INTERVAL / MILLI + " ms, " + REGULAR_PROPOSALS
-                + " times.");
+        record(Text.of("raft-spec.proposes-regularly", PROPOSAL_INTERVAL / MILLI, REGULAR_PROPOSALS));
         for (int i = 0; i < REGULAR_PROPOSALS; i++) {
             submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
             run(PROPOSAL_INTERVAL);
@@ -249,15 +250,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         }
         SimNode node = simulation.node(SERVER);
         simulation.setPaused(node, true);
-        record("The service proposes a command of " + commandBytes + " bytes, at the same time as the next event.");
+        record(Text.of("raft-spec.proposes-with-next-event", commandBytes));
         submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
         simulation.after(IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
         leaders.requestVoteAndLose(new RaftStep.RequestVoteAndLose(step.candidate(), 1, 0, 0));
     }
 
     private void read(boolean hasFollowUp) {
-        record("A read arrives, and the service requests a read index."
-                + (hasFollowUp ? " In the callback, it will request another one." : ""));
+        record(hasFollowUp ? Text.of("raft-spec.two-reads-arrive") : Text.of("raft-spec.read-arrives"));
         server.addRead(
                 readJudge.recordArrival(), hasFollowUp ? Optional.of(readJudge::recordArrival) : Optional.empty());
         submit(InspectedServer.READ, ByteString.EMPTY);
@@ -265,14 +265,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private void compact() {
-        record("The service asks n1 to compact its log up to index "
-                + server.appliedCommands().size() + ".");
+        record(Text.of("raft-spec.compacts", server.appliedCommands().size()));
         submit(InspectedServer.COMPACT, ByteString.EMPTY);
         run(MILLI);
     }
 
     void restart(boolean keepsRelaxedWrites) {
-        record("n1 crashes and restarts.");
+        record(Text.of("raft-spec.restarts"));
         SimNode node = simulation.node(SERVER);
         runUntil(REPLY_TIMEOUT, node::isReady); // so that it is certain what is on the disk
         simulation.powerOff(node, keepsRelaxedWrites ? 1_000 : 0);

@@ -3,23 +3,23 @@ package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
+import static io.multiraft.grader.spec.JudgedServer.require;
 
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.SnapshotRecord;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** The rules for the chunks of snapshots that the server receives and sends (step 1D). */
 final class RaftSnapshotRules {
@@ -93,16 +93,14 @@ final class RaftSnapshotRules {
     // ==== Chunks that the server receives ============================================================================
 
     ReplyCheck receiveChunk(Message message, InstallSnapshotRequest chunk) {
-        if (chunk.getTerm() < n1.state().term()) {
-            long term = n1.state().term();
+        if (chunk.getTerm() < n1.term()) {
+            long term = n1.term();
             return new ReplyCheck(false, reply -> {
                 InstallSnapshotReply actual = reply.parse(InstallSnapshotReply.parser());
                 checkReplyTerm(message, actual.getTerm(), term);
-                Violation.unless(
-                        !actual.getDone(),
-                        Property.PROTOCOL,
-                        () -> "n1 is in term " + term + " and must reject a chunk of term " + chunk.getTerm()
-                                + ", but replies done");
+                Supplier<Text> acceptsOlderChunk =
+                        () -> Text.of("raft-spec.accepts-older-chunk", term, chunk.getTerm());
+                require(!actual.getDone(), acceptsOlderChunk);
             });
         }
         electionRules.adoptTerm(chunk.getTerm());
@@ -112,22 +110,25 @@ final class RaftSnapshotRules {
         if (index <= commitRules.knownCommitIndex()) {
             return new ReplyCheck(
                     false,
-                    reply -> Violation.unless(
+                    reply -> require(
                             reply.parse(InstallSnapshotReply.parser()).getDone(),
-                            Property.PROTOCOL,
-                            () -> "n1 has already committed all entries up to index " + index
-                                    + ", so its reply to the chunk must be done"));
+                            () -> Text.of("raft-spec.not-done-with-old-snapshot", index)));
         }
         return new ReplyCheck(true, reply -> checkChunkReply(chunk, reply.parse(InstallSnapshotReply.parser())));
     }
 
-    private static String alternatives(Set<Long> values) {
-        return values.stream().sorted().map(String::valueOf).collect(Collectors.joining(" or "));
+    private static Text anyOf(Collection<?> alternatives) {
+        return Text.join("text.join.or", alternatives);
+    }
+
+    /** The field of {@code reply} that tells the leader how to continue. */
+    static String describe(InstallSnapshotReply reply) {
+        return reply.getDone() ? "done" : "next_offset " + reply.getNextOffset();
     }
 
     private void checkChunkReply(InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
         Set<Long> received = receivedBefore(chunk);
-        Set<Long> permitted = new HashSet<>();
+        Set<Long> permitted = new TreeSet<>();
         boolean mayBeDone = false;
         for (long before : received) {
             if (chunk.getOffset() == before || chunk.getOffset() == 0) {
@@ -140,16 +141,15 @@ final class RaftSnapshotRules {
             }
         }
         boolean mustBeDone = chunk.getDone() && received.equals(Set.of(chunk.getOffset()));
-        boolean isDonePermitted = mayBeDone;
-        Violation.unless(
-                reply.getDone() ? isDonePermitted : !mustBeDone && permitted.contains(reply.getNextOffset()),
-                Property.PROTOCOL,
-                () -> "n1 had received " + (received.size() > 1 ? "0 or " : "")
-                        + Quantity.of(Collections.max(received), "record") + " of this snapshot, so its reply must be "
-                        + (isDonePermitted ? "done" : "")
-                        + (isDonePermitted && !mustBeDone ? " or " : "")
-                        + (mustBeDone ? "" : "next_offset " + alternatives(permitted)) + ", but is "
-                        + (reply.getDone() ? "done" : "next_offset " + reply.getNextOffset()));
+        Text done = mayBeDone ? Text.verbatim("done") : Text.EMPTY;
+        require(
+                reply.getDone() ? mayBeDone : !mustBeDone && permitted.contains(reply.getNextOffset()),
+                () -> Text.of(
+                        "raft-spec.wrong-chunk-reply",
+                        anyOf(new TreeSet<>(received)),
+                        Collections.max(received),
+                        mustBeDone ? done : anyOf(List.of(done, Text.concat("next_offset ", anyOf(permitted)))),
+                        describe(reply)));
         if (reply.getDone()) {
             installedIndex = chunk.getLastIncludedIndex();
             n1.become(RaftSpecification.installSnapshot(n1.state(), chunk, committedLog.prefix(installedIndex)));
@@ -199,17 +199,14 @@ final class RaftSnapshotRules {
             return;
         }
         long index = chunk.getLastIncludedIndex();
-        Violation.unless(
+        require(
                 index > 0
                         && index <= n1.server().appliedCommands().size()
-                        && n1.state().log().matches(index, chunk.getLastIncludedTerm())
+                        && n1.log().matches(index, chunk.getLastIncludedTerm())
                         && chunk.getLeader().equals("n1"),
-                Property.PROTOCOL,
                 () -> chunk.getLeader().equals("n1")
-                        ? "n1 sends a snapshot that ends with " + index + "@" + chunk.getLastIncludedTerm()
-                                + ", but it has not applied such an entry"
-                        : "n1 sends an InstallSnapshot with the leader \"" + chunk.getLeader()
-                                + "\" instead of its own address");
+                        ? Text.of("raft-spec.snapshot-of-unapplied-entry", index, chunk.getLastIncludedTerm())
+                        : Text.of("raft-spec.wrong-leader-in-chunk", chunk.getLeader()));
         leaderRules.checkPayload(
                 "InstallSnapshot",
                 chunk.getRecordsList().stream()
@@ -217,21 +214,21 @@ final class RaftSnapshotRules {
                                 record.getKey().size() + record.getValue().size())
                         .toList());
         checkOffset(follower, chunk);
-        List<SnapshotRecord> records =
-                CommandList.ofLog(n1.state().log().prefix(index)).records();
+        List<SnapshotRecord> records = CommandList.ofLog(n1.log().prefix(index)).records();
         long end = chunk.getOffset() + chunk.getRecordsCount();
-        Violation.unless(
-                end <= records.size()
-                        && records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList())
-                        && chunk.getDone() == (end == records.size()),
-                Property.PROTOCOL,
-                () -> "n1 sends a chunk that differs from its state after entry " + index + ": offset "
-                        + chunk.getOffset() + ", " + Quantity.of(chunk.getRecordsCount(), "record")
-                        + (chunk.getDone() ? ", done" : ", not done") + ". "
-                        + (end <= records.size() && chunk.getDone() == (end == records.size())
-                                ? "The state has other keys or values at these positions"
-                                : "The state consists of " + Quantity.of(records.size(), "record")
-                                        + ", and a chunk must be done exactly if it ends with the last one"));
+        boolean endsCorrectly = end <= records.size() && chunk.getDone() == (end == records.size());
+        require(
+                endsCorrectly
+                        && records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList()),
+                () -> Text.of(
+                        "raft-spec.wrong-chunk",
+                        index,
+                        chunk.getOffset(),
+                        chunk.getRecordsCount(),
+                        chunk.getDone() ? "done" : Text.of("raft-spec.not-done"),
+                        endsCorrectly
+                                ? Text.of("raft-spec.other-records")
+                                : Text.of("raft-spec.size-of-state", records.size())));
     }
 
     /** 1D 9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
@@ -239,12 +236,9 @@ final class RaftSnapshotRules {
         long now = n1.nowMicros();
         Optional<SentChunk> last = Optional.ofNullable(lastChunks.get(follower))
                 .filter(sent -> sent.isOfSameSnapshot(chunk) && now - sent.sentAt() <= CHUNK_TIMEOUT);
-        last.ifPresent(sent -> Violation.unless(
+        last.ifPresent(sent -> require(
                 chunk.getOffset() >= Math.min(sent.request().getOffset(), sent.nextOffset()),
-                Property.PROTOCOL,
-                () -> "n1 sends " + follower + " a chunk with offset " + chunk.getOffset() + ", but " + follower
-                        + " has already asked for the chunk with offset " + sent.nextOffset()
-                        + ". If a chunk was lost, only this chunk must be sent again"));
+                () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), sent.nextOffset())));
         lastChunks.put(
                 follower,
                 new SentChunk(chunk, now, last.map(SentChunk::nextOffset).orElse(0L)));

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.spec.JudgedServer.require;
+
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.ReadIndex;
 import io.multiraft.raft.Role;
@@ -23,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Checks that the results of {@code readIndex} on the server under test, {@code n1}, follow rules 1 to 4 of step 2D. It
@@ -62,8 +65,8 @@ final class ReadJudge implements Observer {
         /** Records the result of {@code readIndex}, and the server's status at this time. */
         void complete(ReadIndex newResult, RaftStatus status) {
             if (result != null) {
-                throw CallbackFailure.of("readIndex has called its callback twice for read " + number + ": "
-                        + ResultText.of(result) + " and " + ResultText.of(newResult));
+                throw CallbackFailure.of(Text.of(
+                        "raft-spec.read-completed-twice", number, ResultText.of(result), ResultText.of(newResult)));
             }
             result = newResult;
             statusAtResult = status;
@@ -169,13 +172,14 @@ final class ReadJudge implements Observer {
             if (!hasBeenLeaderSinceArrival && read.mustRejectSinceMicros.isEmpty()) {
                 read.mustRejectSinceMicros = OptionalLong.of(simulation.nowMicros());
             }
-            Violation.unless(
+            Supplier<Text> facts = () -> Text.of("raft-spec.read-not-rejected", read.number, whyNotLeader(read));
+            require(
                     read.result != null
                             || hasBeenLeaderSinceArrival
                             || simulation.nowMicros() - read.mustRejectSinceMicros.getAsLong()
                                     <= MAX_REJECTION_DELAY_MICROS,
                     Property.LIVENESS,
-                    () -> "n1 must return NotLeader for read " + read.number + ", because " + whyNotLeader(read));
+                    facts);
             if (read.result instanceof ReadIndex.Ready ready) {
                 judgeReady(read, ready.index());
             } else if (read.result instanceof ReadIndex.NotLeader notLeader) {
@@ -185,84 +189,73 @@ final class ReadJudge implements Observer {
         pending.removeIf(read -> read.result != null);
     }
 
-    private static String whyNotLeader(Read read) {
+    private static Text whyNotLeader(Read read) {
         return read.stateAtArrival.role() == Role.LEADER
-                ? "it is not the leader of term " + read.stateAtArrival.term() + " any more"
-                : "it was not the leader when the read arrived";
+                ? Text.of("raft-spec.no-longer-leader", read.stateAtArrival.term())
+                : Text.of("raft-spec.not-leader-at-arrival");
     }
 
     private void judgeReady(Read read, long index) {
-        String messagePrefix = "n1 returns the read index " + index + " for read " + read.number + ", but ";
+        UnaryOperator<Text> but = problem -> Text.of("raft-spec.wrong-read-index", index, read.number, problem);
         ServerState atArrival = read.stateAtArrival;
-        Violation.unless(
+        require(
                 atArrival.role() == Role.LEADER
                         && read.statusAtResult.role() == Role.LEADER
                         && read.statusAtResult.term() == atArrival.term(),
                 Property.LINEARIZABILITY,
-                () -> messagePrefix + whyNotLeader(read));
+                () -> but.apply(whyNotLeader(read)));
         int confirmations = 1 + read.confirmedBy.size();
-        Violation.unless(
+        require(
                 confirmations >= majority,
                 Property.LINEARIZABILITY,
-                () -> messagePrefix + "it has received replies from "
-                        + (read.confirmedBy.isEmpty()
-                                ? "no other server"
-                                : "only " + Quantity.of(read.confirmedBy.size(), "other server"))
-                        + " to requests that it sent after the read had arrived. To confirm its leadership,"
-                        + " n1 needs such replies from " + Quantity.of(majority - 1, "other server"));
+                () -> but.apply(Text.of(
+                        "raft-spec.read-unconfirmed",
+                        confirmations == 1
+                                ? Text.of("raft-spec.no-other-server")
+                                : Text.of("raft-spec.only-other-servers", confirmations - 1),
+                        majority - 1)));
         LogModel log = raftJudge.state().log();
         long committed = raftJudge.state().commitIndex();
-        Violation.unless(
+        require(
                 log.term(committed) == atArrival.term(),
                 Property.LINEARIZABILITY,
-                () -> messagePrefix + "it has not committed an entry of its term " + atArrival.term() + " yet");
+                () -> but.apply(Text.of("raft-spec.read-before-own-commit", atArrival.term())));
         // the entries of earlier terms are a prefix of the log, so their count is the index of the last of them
         long lastIndexOfEarlierTerms = log.entries().stream()
                 .filter(entry -> entry.getTerm() < atArrival.term())
                 .count();
         long lowestAllowedIndex = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
-        Violation.unless(
+        require(
                 index >= lowestAllowedIndex && index <= log.lastIndex(),
                 Property.LINEARIZABILITY,
-                () -> messagePrefix
-                        + (index < lowestAllowedIndex
-                                ? "the entries up to " + lowestAllowedIndex
-                                        + " may already have been committed before the read arrived"
-                                : "its log ends at index " + log.lastIndex()));
+                () -> but.apply(
+                        index < lowestAllowedIndex
+                                ? Text.of("raft-spec.read-index-too-low", lowestAllowedIndex)
+                                : Text.of("raft-spec.read-index-too-high", log.lastIndex())));
     }
 
     private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
-        Violation.unless(
-                !hasBeenLeaderSinceArrival,
-                Property.LIVENESS,
-                () -> "n1 returns NotLeader for read " + read.number + ", but it is the leader of term "
-                        + read.stateAtArrival.term());
+        Supplier<Text> leaderRejectsRead =
+                () -> Text.of("raft-spec.leader-rejects-read", read.number, read.stateAtArrival.term());
+        require(!hasBeenLeaderSinceArrival, Property.LIVENESS, leaderRejectsRead);
         Optional<String> namedLeader = result.leaderHint().map(Object::toString);
-        Violation.unless(
-                !namedLeader.equals(Optional.of("n1")),
-                Property.LIVENESS,
-                () -> "n1 returns NotLeader for read " + read.number + ", but names itself as the leader");
-        Violation.unless(
-                read.stateAtArrival.role() == Role.LEADER
-                        || read.stateAtArrival.leader().isEmpty()
-                        || namedLeader.equals(read.stateAtArrival.leader()),
-                Property.LIVENESS,
-                () -> "n1 knows that " + read.stateAtArrival.leader().orElseThrow()
-                        + " is the leader, but returns NotLeader "
-                        + namedLeader
-                                .map(name -> "with " + name + " as the leader")
-                                .orElse("without the leader's address")
-                        + " for read "
-                        + read.number);
+        Supplier<Text> readNamesItself = () -> Text.of("raft-spec.read-names-itself", read.number);
+        require(!namedLeader.equals(Optional.of("n1")), Property.LIVENESS, readNamesItself);
+        Optional<String> known = read.stateAtArrival.leader();
+        Supplier<Text> wrongLeader = () -> namedLeader.isPresent()
+                ? Text.of("raft-spec.read-names-wrong-leader", known.orElseThrow(), namedLeader.get(), read.number)
+                : Text.of("raft-spec.read-names-no-leader", known.orElseThrow(), read.number);
+        boolean mustNameLeader = read.stateAtArrival.role() != Role.LEADER && known.isPresent();
+        require(!mustNameLeader || namedLeader.equals(known), Property.LIVENESS, wrongLeader);
     }
 
     /**
      * The failure message for the oldest pending read. Call this only if n1 is the leader and all peers have been
      * answering its requests.
      */
-    String describeUnansweredRead() {
-        return "n1 must return a read index for read " + pending.get(0).number
-                + ", because it is the leader and "
-                + (majority == 1 ? "the only server" : "all other servers reply to all requests");
+    Text describeUnansweredRead() {
+        return majority == 1
+                ? Text.of("raft-spec.read-unanswered-alone", pending.get(0).number)
+                : Text.of("raft-spec.read-unanswered", pending.get(0).number);
     }
 }

@@ -37,14 +37,14 @@ final class ScriptedRaftFollowers implements Observer {
      * @param onNeverHandled corrects the transcript if the test fails before the reply arrives
      * @param omittedSentence describes the reply if the transcript does not mention it
      */
-    private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<String>> omittedSentence) {}
+    private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<Text>> omittedSentence) {}
 
     private final RaftModelTest test;
     private final JudgedServer n1;
     private final List<ScriptedRaftPeer> peers;
     private final List<LateReply> lateReplies = new ArrayList<>();
     private final Map<Message, ReplyInFlight> repliesInFlight = new HashMap<>();
-    private Optional<Supplier<String>> lastOmittedReply = Optional.empty();
+    private Optional<Supplier<Text>> lastOmittedReply = Optional.empty();
     private int positionOfOmittedReply;
 
     ScriptedRaftFollowers(RaftModelTest test, JudgedServer n1, List<ScriptedRaftPeer> peers) {
@@ -58,7 +58,7 @@ final class ScriptedRaftFollowers implements Observer {
         if (message.to().equals(SERVER)) {
             ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
             lastOmittedReply = reply == null ? Optional.empty() : reply.omittedSentence();
-            positionOfOmittedReply = test.transcript().size();
+            positionOfOmittedReply = test.sentences().size();
         }
     }
 
@@ -74,15 +74,13 @@ final class ScriptedRaftFollowers implements Observer {
         return peers.stream()
                 .filter(peer -> peer.endpoint().address().equals(address))
                 .findFirst()
-                .orElseThrow(() -> new Violation(
-                        Property.PROTOCOL,
-                        "n1 sends a request to " + address + ", which is not another member of its group"));
+                .orElseThrow(() -> new Violation(Property.PROTOCOL, Text.of("raft-spec.request-to-stranger", address)));
     }
 
     /** After a violation, makes the transcript say which replies the server has handled. */
     void correctTranscript() {
         repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
-        lastOmittedReply.ifPresent(reply -> test.sentences().add(positionOfOmittedReply, Text.verbatim(reply.get())));
+        lastOmittedReply.ifPresent(reply -> test.sentences().add(positionOfOmittedReply, reply.get()));
     }
 
     void reply(Reply step) {
@@ -90,7 +88,7 @@ final class ScriptedRaftFollowers implements Observer {
         if (!peer.requests().isEmpty()) {
             Message request = step.request().removeFrom(peer.requests());
             peer.loseSnapshotRecords(step.keptRecords());
-            sendReply(peer, request, peer.handleRequest(request, n1.state().log()), step.isLate(), true);
+            sendReply(peer, request, peer.handleRequest(request, n1.log()), step.isLate(), true);
             test.run(2 * MILLI);
         }
     }
@@ -98,7 +96,7 @@ final class ScriptedRaftFollowers implements Observer {
     void replyInHigherTerm(Reply step) {
         ScriptedRaftPeer peer = step.peer().from(peers);
         if (!peer.requests().isEmpty()) {
-            long term = 1 + Math.max(peer.state().term(), n1.state().term());
+            long term = 1 + Math.max(peer.state().term(), n1.term());
             peer.become(RaftSpecification.startElection(peer.state(), term, peer.name()));
             reply(step);
         }
@@ -139,8 +137,8 @@ final class ScriptedRaftFollowers implements Observer {
             return;
         }
         LateReply late = which.removeFrom(lateReplies);
-        test.record("A late reply arrives. To " + describe(late.request()) + ", "
-                + late.peer().name() + " had replied " + describe(late.reply()) + ".");
+        test.record(Text.of(
+                "raft-spec.late-reply", describe(late.request()), late.peer().name(), describe(late.reply())));
         late.peer().endpoint().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
         test.run(2 * MILLI);
     }
@@ -148,17 +146,18 @@ final class ScriptedRaftFollowers implements Observer {
     private void sendReply(
             ScriptedRaftPeer peer, Message request, MessageLite reply, boolean isLate, boolean isRecorded) {
         if (isRecorded) {
-            String sentence = peer.name() + " handles " + describe(request) + ", and replies " + describe(reply) + ".";
-            Consumer<String> correction = test.recordPreliminary(sentence);
-            Runnable markAsUndelivered = () -> correction.accept(sentence + " The reply does not arrive now.");
+            Text sentence = Text.of("raft-spec.peer-replies", peer.name(), describe(request), describe(reply));
+            Consumer<Text> correction = test.recordPreliminary(sentence);
+            Runnable markAsUndelivered =
+                    () -> correction.accept(Text.sentences(sentence, Text.of("raft-spec.reply-delayed")));
             if (isLate) {
                 markAsUndelivered.run();
             } else {
                 repliesInFlight.put(request, new ReplyInFlight(markAsUndelivered, Optional.empty()));
             }
         } else if (!isLate) {
-            Supplier<String> sentence = () -> "The peers reply to n1's requests. In the last reply that n1 receives, "
-                    + peer.name() + " answers " + describe(request) + ": " + describe(reply) + ".";
+            Supplier<Text> sentence =
+                    () -> Text.of("raft-spec.peers-reply", peer.name(), describe(request), describe(reply));
             repliesInFlight.put(request, new ReplyInFlight(() -> {}, Optional.of(sentence)));
         }
         if (isLate) {
@@ -172,7 +171,7 @@ final class ScriptedRaftFollowers implements Observer {
     private void reply(ScriptedRaftPeer peer, List<Message> requests, boolean isRecorded) {
         boolean hasRejected = false;
         for (Message request : requests) {
-            MessageLite reply = peer.handleRequest(request, n1.state().log());
+            MessageLite reply = peer.handleRequest(request, n1.log());
             boolean isRejection = reply instanceof AppendEntriesReply append && !append.getSuccess();
             boolean isLate = isRejection && hasRejected;
             sendReply(peer, request, reply, isLate, isRecorded);
@@ -180,22 +179,26 @@ final class ScriptedRaftFollowers implements Observer {
         }
     }
 
-    private String describe(Message request) {
-        return "the " + request.methodName() + " that n1 sent " + (n1.nowMicros() - request.sentMicros()) / MILLI
-                + " ms ago";
+    private Text describe(Message request) {
+        return Text.of(
+                "raft-spec.earlier-request", request.methodName(), (n1.nowMicros() - request.sentMicros()) / MILLI);
     }
 
-    private static String describe(MessageLite reply) {
+    private static Text describe(MessageLite reply) {
         if (reply instanceof RequestVoteReply vote) {
-            return (vote.getVoteGranted() ? "with its vote" : "without its vote") + " in term " + vote.getTerm();
-        } else if (reply instanceof AppendEntriesReply append) {
-            String hint = append.getConflictIndex() == 0
-                    ? ""
-                    : ", conflict_term " + append.getConflictTerm() + " and conflict_index "
-                            + append.getConflictIndex();
-            return (append.getSuccess() ? "success" : "no success") + hint + " in term " + append.getTerm();
+            return vote.getVoteGranted()
+                    ? Text.of("raft-spec.with-vote", vote.getTerm())
+                    : Text.of("raft-spec.without-vote", vote.getTerm());
+        } else if (reply instanceof InstallSnapshotReply chunk) {
+            return Text.of("raft-spec.reply-in-term", RaftSnapshotRules.describe(chunk), chunk.getTerm());
         }
-        InstallSnapshotReply chunk = (InstallSnapshotReply) reply;
-        return (chunk.getDone() ? "done" : "next_offset " + chunk.getNextOffset()) + " in term " + chunk.getTerm();
+        AppendEntriesReply append = (AppendEntriesReply) reply;
+        Text result = append.getSuccess()
+                ? Text.of("raft-spec.success")
+                : append.getConflictIndex() == 0
+                        ? Text.of("raft-spec.no-success")
+                        : Text.of(
+                                "raft-spec.no-success-with-hint", append.getConflictTerm(), append.getConflictIndex());
+        return Text.of("raft-spec.reply-in-term", result, append.getTerm());
     }
 }

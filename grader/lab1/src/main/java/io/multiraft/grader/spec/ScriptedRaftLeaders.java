@@ -2,13 +2,13 @@
 package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.spec.JudgedServer.require;
 import static io.multiraft.grader.spec.RaftModelTest.REPLY_TIMEOUT;
 import static io.multiraft.grader.spec.RaftModelTest.SERVER;
 
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.RaftStep.AppendEntries;
 import io.multiraft.grader.spec.RaftStep.CommandSize;
@@ -17,6 +17,7 @@ import io.multiraft.grader.spec.RaftStep.Leader;
 import io.multiraft.grader.spec.RaftStep.RepeatRequest;
 import io.multiraft.grader.spec.RaftStep.RequestVote;
 import io.multiraft.grader.spec.RaftStep.RequestVoteAndLose;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -31,12 +32,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Plays the peers as candidates and leaders: they send requests to the server under test. */
 final class ScriptedRaftLeaders {
     /** A request that a peer has sent to the server. */
-    private record Sent(
-            ScriptedRaftPeer peer, MethodDescriptor<MessageLite, ?> rpc, MessageLite request, String text) {}
+    private record Sent(MessageLite request, Text text, Supplier<ScriptedPeer.Call> resend) {}
 
     private final RaftModelTest test;
     private final RaftJudge judge;
@@ -52,19 +53,14 @@ final class ScriptedRaftLeaders {
     }
 
     private <Q extends MessageLite, R extends MessageLite> R send(
-            ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, R replyType, String text) {
+            ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser, Text text) {
         test.record(text);
         ScriptedPeer.Call call = peer.endpoint().send(SERVER, rpc, request);
-        boolean replied = test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
-        if (!replied) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    "n1 does not reply to the " + rpc.getBareMethodName() + " within " + REPLY_TIMEOUT / MILLI + " ms");
-        }
+        Supplier<Text> facts = () -> Text.of("raft-spec.no-reply", rpc.getBareMethodName(), REPLY_TIMEOUT / MILLI);
+        require(test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request())), facts);
         test.run(MILLI);
-        @SuppressWarnings("unchecked")
-        R reply = (R) call.reply(replyType.getParserForType()).orElseThrow();
-        return reply;
+        sent.add(new Sent(request, text, () -> peer.endpoint().send(SERVER, rpc, request)));
+        return call.reply(parser).orElseThrow();
     }
 
     // ==== Elections ==================================================================================================
@@ -83,7 +79,7 @@ final class ScriptedRaftLeaders {
         RequestVoteReply reply = requestVote(candidate, request);
         if (votes + (reply.getVoteGranted() ? 1 : 0) >= majority()) {
             candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
-            test.recordResult(candidate.name() + " becomes the leader of term " + term + ".");
+            test.recordResult(Text.of("raft-spec.peer-elected", candidate.name(), term));
         }
         observeTerm(candidate, reply.getTerm());
     }
@@ -120,15 +116,12 @@ final class ScriptedRaftLeaders {
     }
 
     private RequestVoteReply requestVote(ScriptedRaftPeer candidate, RequestVoteRequest request) {
-        RequestVoteReply reply = send(
-                candidate,
-                RaftServiceGrpc.getRequestVoteMethod(),
-                request,
-                RequestVoteReply.getDefaultInstance(),
-                candidate.name() + ", a candidate of term " + request.getTerm() + " whose last entry is "
-                        + request.getLastLogIndex() + "@" + request.getLastLogTerm() + ", asks n1 for its vote.");
-        remember(candidate, RaftServiceGrpc.getRequestVoteMethod(), request);
-        test.recordResult(reply.getVoteGranted() ? "n1 grants it." : "n1 rejects it.");
+        long lastIndex = request.getLastLogIndex();
+        Text text = Text.of(
+                "raft-spec.asks-for-vote", candidate.name(), request.getTerm(), lastIndex, request.getLastLogTerm());
+        RequestVoteReply reply =
+                send(candidate, RaftServiceGrpc.getRequestVoteMethod(), request, RequestVoteReply.parser(), text);
+        test.recordResult(reply.getVoteGranted() ? Text.of("raft-spec.grants-it") : Text.of("raft-spec.rejects-it"));
         return reply;
     }
 
@@ -160,15 +153,6 @@ final class ScriptedRaftLeaders {
 
     private static void observeTerm(ScriptedRaftPeer peer, long term) {
         peer.become(RaftSpecification.adoptTerm(peer.state(), term));
-    }
-
-    @SuppressWarnings("unchecked")
-    private void remember(ScriptedRaftPeer peer, MethodDescriptor<?, ?> rpc, MessageLite request) {
-        sent.add(new Sent(
-                peer,
-                (MethodDescriptor<MessageLite, ?>) rpc,
-                request,
-                test.transcript().get(test.transcript().size() - 1)));
     }
 
     /**
@@ -244,16 +228,19 @@ final class ScriptedRaftLeaders {
 
     private void appendEntries(ScriptedRaftPeer leader, long prev, long count) {
         AppendEntriesRequest request = request(leader, prev, count);
-        String entries = count == 0 ? "a heartbeat" : LogModel.describeEntries(prev + 1, prev + count);
-        AppendEntriesReply reply = send(
-                leader,
-                RaftServiceGrpc.getAppendEntriesMethod(),
-                request,
-                AppendEntriesReply.getDefaultInstance(),
-                leader.name() + ", the leader of term " + request.getTerm() + ", sends " + entries + " after " + prev
-                        + "@" + request.getPrevLogTerm() + ", with leader_commit " + request.getLeaderCommit() + ".");
-        remember(leader, RaftServiceGrpc.getAppendEntriesMethod(), request);
-        test.recordResult(reply.getSuccess() ? "n1 accepts this." : "n1 rejects this.");
+        Text entries = count == 0 ? Text.of("raft-tests.heartbeat") : LogModel.describeEntries(prev + 1, prev + count);
+        long prevTerm = request.getPrevLogTerm();
+        Text text = Text.of(
+                "raft-spec.sends-entries",
+                leader.name(),
+                request.getTerm(),
+                entries,
+                prev,
+                prevTerm,
+                request.getLeaderCommit());
+        AppendEntriesReply reply =
+                send(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), text);
+        test.recordResult(reply.getSuccess() ? Text.of("raft-spec.accepts-this") : Text.of("raft-spec.rejects-this"));
         observeTerm(leader, reply.getTerm());
     }
 
@@ -366,17 +353,14 @@ final class ScriptedRaftLeaders {
                 .setDone(end == records.size())
                 .build();
         judge.snapshotRules().learnCommittedLog(log);
-        InstallSnapshotReply reply = send(
-                leader,
-                RaftServiceGrpc.getInstallSnapshotMethod(),
-                chunk,
-                InstallSnapshotReply.getDefaultInstance(),
-                leader.name() + ", the leader of term " + chunk.getTerm() + ", sends the records " + offset + " to "
-                        + (end - 1) + (chunk.getDone() ? ", the last ones," : "") + " of a snapshot that ends with "
-                        + log.lastEntry() + ".");
-        remember(leader, RaftServiceGrpc.getInstallSnapshotMethod(), chunk);
-        test.recordResult(
-                reply.getDone() ? "n1 replies done." : "n1 replies next_offset " + reply.getNextOffset() + ".");
+        Text sentRecords = chunk.getDone()
+                ? Text.of("raft-spec.last-records", offset, end - 1)
+                : Text.of("raft-spec.records", offset, end - 1);
+        Text text =
+                Text.of("raft-spec.sends-chunk", leader.name(), chunk.getTerm(), sentRecords, index, log.lastTerm());
+        InstallSnapshotReply reply =
+                send(leader, RaftServiceGrpc.getInstallSnapshotMethod(), chunk, InstallSnapshotReply.parser(), text);
+        test.recordResult(Text.of("raft-spec.replies-to-chunk", RaftSnapshotRules.describe(reply)));
         observeTerm(leader, reply.getTerm());
     }
 
@@ -389,8 +373,8 @@ final class ScriptedRaftLeaders {
         if (old.request() instanceof InstallSnapshotRequest chunk) {
             judge.snapshotRules().learnCommittedLog(committedLog(chunk.getLastIncludedIndex()));
         }
-        test.record("An earlier request arrives again: " + old.text());
-        ScriptedPeer.Call call = old.peer().endpoint().send(SERVER, old.rpc(), old.request());
+        test.record(Text.of("raft-spec.request-repeated", old.text()));
+        ScriptedPeer.Call call = old.resend().get();
         test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
         test.run(MILLI);
     }

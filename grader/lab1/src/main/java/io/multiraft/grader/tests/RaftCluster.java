@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** A group of Raft servers under the control of a scenario. Commands are proposed directly to the servers. */
 public final class RaftCluster extends ServerGroup {
@@ -40,11 +41,7 @@ public final class RaftCluster extends ServerGroup {
     /** Proposes a command of the given size to {@code n<node>}; empty if it is not the leader. */
     public Optional<RaftHarness.ProposedEntry> propose(int node, int bytes) {
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
-        simulation.submit(
-                address(node),
-                RaftHarness.PROPOSE,
-                command(bytes),
-                result -> RaftHarness.decodeProposedEntry(result).ifPresent(accepted::add));
+        submit(node, command(bytes), accepted::add);
         simulation.runUntil(simulation.nowMicros() + 100_000, () -> !accepted.isEmpty());
         return accepted.stream().findFirst();
     }
@@ -79,13 +76,15 @@ public final class RaftCluster extends ServerGroup {
         Set<Integer> accepted = new TreeSet<>();
         for (int node = 1; node <= size(); node++) {
             int proposer = node;
-            simulation.submit(
-                    address(node),
-                    RaftHarness.PROPOSE,
-                    command(10),
-                    result -> RaftHarness.decodeProposedEntry(result).ifPresent(entry -> accepted.add(proposer)));
+            submit(node, command(10), entry -> accepted.add(proposer));
         }
         return accepted;
+    }
+
+    private void submit(int node, ByteString command, Consumer<RaftHarness.ProposedEntry> onAccepted) {
+        Consumer<ByteString> onResult =
+                result -> RaftHarness.decodeProposedEntry(result).ifPresent(onAccepted);
+        simulation.submit(address(node), RaftHarness.PROPOSE, command, onResult);
     }
 
     private ByteString command(int bytes) {
@@ -136,11 +135,7 @@ public final class RaftCluster extends ServerGroup {
         int next = leader().orElse(1);
         while (simulation.nowMicros() < deadline) {
             next = reachable().contains(next) ? next : nextReachable(next);
-            simulation.submit(
-                    address(next),
-                    RaftHarness.PROPOSE,
-                    command,
-                    result -> RaftHarness.decodeProposedEntry(result).ifPresent(accepted::add));
+            submit(next, command, accepted::add);
             long proposeUntil = simulation.nowMicros() + 50_000;
             simulation.runUntil(proposeUntil, () -> !accepted.isEmpty());
             if (!accepted.isEmpty()) {

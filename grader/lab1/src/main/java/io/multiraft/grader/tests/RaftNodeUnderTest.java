@@ -174,10 +174,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             long prevLogTerm = start == 0 ? 0 : entries[start - 1].getTerm();
             AppendEntriesReply reply =
                     appendEntries(leader, term, start, prevLogTerm, 0, Arrays.copyOfRange(entries, start, end));
-            require(
-                    reply.getSuccess(),
-                    Text.of("raft.must-append"),
-                    Text.of("raft.rejected-entry", start + 1, "n" + leader, term));
+            Text facts = Text.of("raft.rejected-entry", start + 1, "n" + leader, term);
+            require(reply.getSuccess(), Text.of("raft.must-append"), facts);
         }
     }
 
@@ -246,12 +244,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * Waits for a vote request to {@code n<peer>} that belongs to the most recently awaited election or to a later one.
      */
     public Incoming<RequestVoteRequest> awaitVoteRequest(int peer) {
-        Incoming<RequestVoteRequest> request = await(
-                peer,
-                RaftServiceGrpc.getRequestVoteMethod(),
-                vote -> vote.getTerm() >= electionTerm,
-                VOTE_REQUEST_TIMEOUT_MICROS,
-                Text.of("raft.awaited-election", electionTerm));
+        Text expected = leaderTerm() > 0 && leaderTerm() >= electionTerm - 1
+                ? Text.of("raft.awaited-election-of-leader", electionTerm)
+                : Text.of("raft.awaited-election", electionTerm);
+        Predicate<RequestVoteRequest> isCurrent = vote -> vote.getTerm() >= electionTerm;
+        Incoming<RequestVoteRequest> request =
+                await(peer, RaftServiceGrpc.getRequestVoteMethod(), isCurrent, VOTE_REQUEST_TIMEOUT_MICROS, expected);
         electionTerm = request.request().getTerm();
         return request;
     }
@@ -378,13 +376,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** The node receives the reply that the follower's log matched and now has the entries of {@code request}. */
     public void receiveSuccess(Incoming<AppendEntriesRequest> request) {
-        receiverOf(request)
-                .reply(
-                        request,
-                        AppendEntriesReply.newBuilder()
-                                .setTerm(request.request().getTerm())
-                                .setSuccess(true)
-                                .build());
+        long term = request.request().getTerm();
+        receiveReply(
+                request,
+                AppendEntriesReply.newBuilder().setTerm(term).setSuccess(true).build());
     }
 
     /**
@@ -392,31 +387,23 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * {@code conflictTerm} and {@code conflictIndex} are both 0.
      */
     public void receiveRejection(Incoming<AppendEntriesRequest> request, long conflictTerm, long conflictIndex) {
-        receiverOf(request)
-                .reply(
-                        request,
-                        AppendEntriesReply.newBuilder()
-                                .setTerm(request.request().getTerm())
-                                .setConflictTerm(conflictTerm)
-                                .setConflictIndex(conflictIndex)
-                                .build());
+        receiveReply(
+                request,
+                AppendEntriesReply.newBuilder()
+                        .setTerm(request.request().getTerm())
+                        .setConflictTerm(conflictTerm)
+                        .setConflictIndex(conflictIndex)
+                        .build());
     }
 
     /** The node receives {@code reply} to its request. */
     public void receiveReply(Incoming<?> request, MessageLite reply) {
-        receiverOf(request).reply(request, reply);
+        peer(members.indexOf(request.message().to()) + 1).reply(request, reply);
     }
 
     /** Discards all requests that the node has sent to peers so far, also those that have not arrived yet. */
     public void discardRequests() {
         peers.forEach(ScriptedPeer::discardRequests);
-    }
-
-    private ScriptedPeer receiverOf(Incoming<?> request) {
-        return peers.stream()
-                .filter(peer -> peer.address().equals(request.message().to()))
-                .findFirst()
-                .orElseThrow();
     }
 
     // ---- the node itself ------------------------------------------------------------------------------------------
@@ -489,7 +476,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Like {@link #require(boolean, Text, Text)}, for violations of another property than {@code PROTOCOL}. */
     public void require(boolean holds, Property property, Text rule, Text facts) {
-        Violation.require(holds, property, () -> Text.sentences(facts.asSentence(), unexpectedElection(), rule));
+        Violation.require(
+                holds,
+                property,
+                () -> Text.concat(
+                        Text.sentences(facts.asSentence(), unexpectedElection(), rule),
+                        Text.of("raft.about-server", members.get(0))));
     }
 
     /** Like {@link #require(boolean, Text, Text)}, with words that are not in the catalogue. */

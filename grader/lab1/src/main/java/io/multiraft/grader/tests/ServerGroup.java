@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -137,10 +138,8 @@ public class ServerGroup extends SystemUnderTest {
                         monitor.firstCandidateOf(term + 1)
                                 .map(server -> Text.of("raft.first-candidate", term + 1, server))
                                 .orElse(Text.EMPTY)));
-        require(
-                leader().isPresent(),
-                Property.LIVENESS,
-                Text.of("raft.heartbeats-stopped", address(leader), term, STABLE_TIME.toMillis()));
+        Text heartbeatsStopped = Text.of("raft.heartbeats-stopped", address(leader), term, STABLE_TIME.toMillis());
+        require(leader().isPresent(), Property.LIVENESS, heartbeatsStopped);
         for (int node : reachable()) {
             long replyTerm = traffic.of(address(node)).lastReplyTerm;
             Text facts = replyTerm == 0
@@ -220,10 +219,8 @@ public class ServerGroup extends SystemUnderTest {
         while (!await(Duration.ofSeconds(1), this::isCaughtUp) && simulation.nowMicros() < deadline) {
             requestNewEntry();
         }
-        require(
-                isCaughtUp(),
-                Property.LIVENESS,
-                () -> Text.of("raft.not-caught-up", TIMEOUT_MICROS / 1_000_000, state()));
+        Supplier<Text> facts = () -> Text.of("raft.not-caught-up", TIMEOUT_MICROS / 1_000_000, state());
+        require(isCaughtUp(), Property.LIVENESS, facts);
     }
 
     /** Sends the leader a command, so that it appends an entry. Does nothing in labs 1 and 4. */
@@ -242,10 +239,8 @@ public class ServerGroup extends SystemUnderTest {
      */
     public void expectNothingCommittedAfter(long index, Duration time, Text why) {
         run(time);
-        require(
-                commitIndex() <= index,
-                Property.STATE_MACHINE_SAFETY,
-                Text.of("raft.committed-in-minority", index, why, commitIndex()));
+        Text facts = Text.of("raft.committed-in-minority", index, why, commitIndex());
+        require(commitIndex() <= index, Property.STATE_MACHINE_SAFETY, facts);
     }
 
     /** Like {@link #expectNothingCommittedAfter(long, Duration, Text)}, with words that are not in the catalogue. */
@@ -264,11 +259,9 @@ public class ServerGroup extends SystemUnderTest {
     public void isolate(int... nodes) {
         for (int node : nodes) {
             isolationCounts.merge(node, 1, Integer::sum);
-            for (Address other : members) {
-                if (!other.equals(address(node))) {
-                    simulation.cut(address(node), other);
-                    simulation.cut(other, address(node));
-                }
+            for (int other : others(node)) {
+                cutLink(node, other);
+                cutLink(other, node);
             }
         }
     }
@@ -277,11 +270,9 @@ public class ServerGroup extends SystemUnderTest {
     public void rejoin(int... nodes) {
         for (int node : nodes) {
             isolationCounts.merge(node, -1, Integer::sum);
-            for (Address other : members) {
-                if (!other.equals(address(node))) {
-                    simulation.heal(address(node), other);
-                    simulation.heal(other, address(node));
-                }
+            for (int other : others(node)) {
+                simulation.heal(address(node), address(other));
+                simulation.heal(address(other), address(node));
             }
         }
     }

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -32,12 +33,12 @@ final class AcknowledgementOracle extends RaftOracle {
      * @param index index of the last acknowledged entry
      * @param entryTerm term of that entry
      * @param leader the leader's address
-     * @param method name of the request to which the follower has replied
+     * @param reply the follower's acknowledgement
      */
-    record AcknowledgedLog(long term, long index, long entryTerm, String leader, String method) {}
+    record AcknowledgedLog(long term, long index, long entryTerm, String leader, Message reply) {}
 
     /** The latest vote of a server. */
-    record GrantedVote(long term, String candidate) {}
+    record GrantedVote(long term, String candidate, long event) {}
 
     private final LogMatchingOracle leaderLogs;
     private final Map<Address, AcknowledgedLog> logs = new HashMap<>();
@@ -82,7 +83,7 @@ final class AcknowledgementOracle extends RaftOracle {
     void onSent(Message message, RequestVoteRequest request, RequestVoteReply reply) {
         if (reply.getVoteGranted()) {
             confirmationCount++;
-            votes.put(message.from(), new GrantedVote(request.getTerm(), request.getCandidate()));
+            votes.put(message.from(), new GrantedVote(request.getTerm(), request.getCandidate(), message.sentEvent()));
         }
     }
 
@@ -99,15 +100,18 @@ final class AcknowledgementOracle extends RaftOracle {
         // cause is that it did not remove them.
         boolean conflicting = request.getLastLogIndex() >= acknowledged.index()
                 && !crashedSinceAcknowledgement.contains(message.from());
-        Violation.unless(
+        Violation.require(
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
-                () -> message.from() + " starts an election in term " + request.getTerm()
-                        + " and says that its log ends with "
-                        + entry(request.getLastLogIndex(), request.getLastLogTerm())
-                        + ". But in term " + acknowledged.term() + " it had confirmed to " + acknowledged.leader()
-                        + " that it has " + entry(acknowledged.index(), acknowledged.entryTerm())
-                        + ", and no later leader has replaced that entry.");
+                () -> Text.of(
+                        "raft.candidate-lacks-entry",
+                        message.from(),
+                        request.getTerm(),
+                        entry(request.getLastLogIndex(), request.getLastLogTerm()),
+                        acknowledged.term(),
+                        acknowledged.leader(),
+                        entry(acknowledged.index(), acknowledged.entryTerm()),
+                        acknowledged.reply().sentEvent()));
     }
 
     @Override
@@ -122,8 +126,7 @@ final class AcknowledgementOracle extends RaftOracle {
                     : request.getEntries(request.getEntriesCount() - 1).getTerm();
             recordLog(
                     message.from(),
-                    new AcknowledgedLog(
-                            request.getTerm(), index, entryTerm, request.getLeader(), message.methodName()));
+                    new AcknowledgedLog(request.getTerm(), index, entryTerm, request.getLeader(), message));
         } else {
             checkRejection(message, request);
         }
@@ -147,20 +150,23 @@ final class AcknowledgementOracle extends RaftOracle {
         long entryTerm = index == 0
                 ? 0
                 : leaderLogs.entryTermInLogOf(request.getTerm(), index).orElse(request.getPrevLogTerm());
-        Violation.unless(
-                entryTerm == request.getPrevLogTerm(),
-                Property.LOG_MATCHING,
-                () -> request.getLeader() + ", the leader of term " + request.getTerm()
-                        + ", sent AppendEntries with prevLogIndex " + index + " and prevLogTerm "
-                        + request.getPrevLogTerm() + ", but the term at this index of its log is " + entryTerm
-                        + ". So " + message.from() + " had to reject the request.");
-        throw new Violation(
-                Property.DURABILITY,
-                message.from() + " rejects an AppendEntries with prevLogIndex " + index + " and prevLogTerm "
-                        + entryTerm
-                        + ". But it had confirmed its log up to index " + acknowledged.index()
-                        + " to the same leader in the same term, " + request.getTerm() + ", with its reply to "
-                        + acknowledged.method() + ".");
+        long term = request.getTerm();
+        long prevTerm = request.getPrevLogTerm();
+        Address follower = message.from();
+        Text wrongRequest =
+                Text.of("raft.wrong-prev-term", request.getLeader(), term, index, prevTerm, entryTerm, follower);
+        Violation.require(entryTerm == prevTerm, Property.LOG_MATCHING, () -> wrongRequest);
+        Message reply = acknowledged.reply();
+        Text facts = Text.of(
+                "raft.rejects-confirmed-entry",
+                follower,
+                index,
+                entryTerm,
+                acknowledged.index(),
+                term,
+                reply.methodName(),
+                reply.sentEvent());
+        throw new Violation(Property.DURABILITY, facts);
     }
 
     @Override
@@ -173,7 +179,7 @@ final class AcknowledgementOracle extends RaftOracle {
                             request.getLastIncludedIndex(),
                             request.getLastIncludedTerm(),
                             request.getLeader(),
-                            message.methodName()));
+                            message));
         }
     }
 

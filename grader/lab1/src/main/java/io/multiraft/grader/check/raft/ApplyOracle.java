@@ -3,10 +3,11 @@ package io.multiraft.grader.check.raft;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.StateHash;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Checks the State Machine Safety Property: all servers apply the same command at the same index, in order, without
@@ -23,10 +25,10 @@ import java.util.TreeMap;
 final class ApplyOracle extends RaftOracle {
 
     /** A command, and the first server that applied it. */
-    private record AppliedCommand(ByteString command, Address server) {}
+    private record AppliedCommand(ByteString command, Address server, long event) {}
 
-    /** A restored state, represented by its hash; {@code source} says where the state came from. */
-    private record RestoredState(Address node, String source, StateHash hash) {}
+    /** A restored state, represented by its hash; it came from a snapshot or from disk. */
+    private record RestoredState(Address node, boolean isSnapshot, StateHash hash) {}
 
     /** The applied commands by index. There is a gap if no server was seen to apply the entries of a snapshot. */
     private final Map<Long, AppliedCommand> commands = new HashMap<>();
@@ -39,7 +41,12 @@ final class ApplyOracle extends RaftOracle {
     /** By index: restored states that cannot be verified yet, because no server was seen to apply that index. */
     private final TreeMap<Long, List<RestoredState>> unverifiedStates = new TreeMap<>();
 
+    private final Simulation simulation;
     private int snapshotsInstalled;
+
+    ApplyOracle(Simulation simulation) {
+        this.simulation = simulation;
+    }
 
     long highestAppliedIndex() {
         return hashes.size();
@@ -62,31 +69,28 @@ final class ApplyOracle extends RaftOracle {
         if (kind.equals("booted")) {
             long before = appliedIndex(node.address());
             // from lab 2 on, the code under test stores the applied index itself, and reports contain no hashes
-            Violation.unless(
+            Violation.require(
                     number <= before || !(detail instanceof StateHash),
                     Property.STATE_MACHINE_SAFETY,
-                    () -> node + " had applied the log up to index " + before + ", but after its restart the state"
-                            + " machine is at index " + number + ". Raft must not write to the keyspace \"data\".");
+                    () -> Text.of("raft.state-ahead-after-restart", node, before, number));
             appliedIndex.put(node.address(), number);
-            checkRestoredState(node.address(), "loaded from disk", number, detail);
+            checkRestoredState(node.address(), false, number, detail);
         } else if (kind.equals("installed")) {
             snapshotsInstalled++;
             long before = appliedIndex(node.address());
-            Violation.unless(
-                    number > before,
-                    Property.STATE_MACHINE_SAFETY,
-                    () -> node + " had applied index " + before + " and then installed a snapshot up to index " + number
-                            + ". It must ignore a snapshot of entries that it has already applied.");
+            Supplier<Text> installedOlderSnapshot =
+                    () -> Text.of("raft.installed-older-snapshot", node, before, number);
+            Violation.require(number > before, Property.STATE_MACHINE_SAFETY, installedOlderSnapshot);
             appliedIndex.put(node.address(), number);
-            checkRestoredState(node.address(), "installed from a snapshot", number, detail);
+            checkRestoredState(node.address(), true, number, detail);
         }
     }
 
-    private void checkRestoredState(Address node, String source, long index, Object detail) {
+    private void checkRestoredState(Address node, boolean isSnapshot, long index, Object detail) {
         if (!(detail instanceof StateHash hash)) {
             return; // from lab 2 on, reports contain no hashes; other oracles check the state
         }
-        RestoredState state = new RestoredState(node, source, hash);
+        RestoredState state = new RestoredState(node, isSnapshot, hash);
         if (index <= hashes.size()) {
             verify(index, state);
         } else {
@@ -98,11 +102,12 @@ final class ApplyOracle extends RaftOracle {
         StateHash expected = new StateHash(
                 index == 0 ? StateHash.INITIAL : hashes.get((int) index - 1),
                 StateHash.ofSlots(slot -> commandInSlot(index, slot)));
-        Violation.unless(
+        Violation.require(
                 state.hash().equals(expected),
                 Property.STATE_MACHINE_SAFETY,
-                () -> "The state that " + state.node() + " " + state.source()
-                        + " is not the result of the commands up to index " + index + ".");
+                () -> state.isSnapshot()
+                        ? Text.of("raft.wrong-state-installed", state.node(), index)
+                        : Text.of("raft.wrong-state-loaded", state.node(), index));
     }
 
     /** The command that {@code slot} of the state machine in {@code RaftHarness} contains after {@code index}. */
@@ -120,18 +125,21 @@ final class ApplyOracle extends RaftOracle {
     @Override
     void onApplied(SimNode node, long index, ByteString command) {
         long expected = appliedIndex(node.address()) + 1;
-        Violation.unless(
-                index == expected,
-                Property.APPLY_ORDER,
-                () -> node + " applied index " + index + ", but the next index to apply was " + expected + ".");
+        Supplier<Text> appliedOutOfOrder = () -> Text.of("raft.applied-out-of-order", node, index, expected);
+        Violation.require(index == expected, Property.APPLY_ORDER, appliedOutOfOrder);
         appliedIndex.put(node.address(), index);
-        AppliedCommand before = commands.putIfAbsent(index, new AppliedCommand(command, node.address()));
+        AppliedCommand before =
+                commands.putIfAbsent(index, new AppliedCommand(command, node.address(), simulation.eventCount()));
         if (before != null) {
-            Violation.unless(
-                    before.command().equals(command),
-                    Property.STATE_MACHINE_SAFETY,
-                    () -> node + " applied " + describe(command) + " at index " + index + ", but " + before.server()
-                            + " had applied " + describe(before.command()) + " at the same index.");
+            Supplier<Text> facts = () -> Text.of(
+                    "raft.applied-different-commands",
+                    node,
+                    describe(command),
+                    index,
+                    before.server(),
+                    describe(before.command()),
+                    before.event());
+            Violation.require(before.command().equals(command), Property.STATE_MACHINE_SAFETY, facts);
         } else {
             extendHashes();
         }
@@ -150,13 +158,13 @@ final class ApplyOracle extends RaftOracle {
         }
     }
 
-    static String describe(ByteString command) {
+    static Text describe(ByteString command) {
         if (command.isEmpty()) {
-            return "an empty command";
+            return Text.of("raft.empty-command");
         }
         ByteString head = command.substring(0, Math.min(24, command.size()));
         return head.isValidUtf8()
-                ? "\"" + head.toStringUtf8().strip() + "\""
-                : "a command of " + Quantity.of(command.size(), "byte");
+                ? Text.of("raft.quoted-command", head.toStringUtf8().strip())
+                : Text.of("raft.binary-command", command.size());
     }
 }

@@ -6,6 +6,8 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -21,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Checks when servers treat an entry as committed, and that it stays committed (Raft §5.3 and §5.4).
@@ -37,8 +40,6 @@ final class CommitOracle extends RaftOracle {
     /** The leader of a term, with the highest index that each follower has confirmed to it. */
     private record Leadership(Address leader, Map<Address, Long> matchIndex) {}
 
-    private record Candidacy(Address candidate, long term) {}
-
     /** What a follower knows about the leader's log, and the highest index that it may apply ({@code commitIndex}). */
     private static final class Follower {
         long leaderTerm;
@@ -51,8 +52,9 @@ final class CommitOracle extends RaftOracle {
      * A committed entry, and the leader that committed it in {@code term}. {@code entryTerm} is 0 if that leader never
      * sent the entry.
      */
-    private record Commit(long index, long term, long entryTerm, Address leader) {}
+    private record Commit(long index, long term, long entryTerm, Address leader, long event) {}
 
+    private final Simulation simulation;
     private final ObservedGroup group;
     private final LogMatchingOracle logs;
     private final Map<Long, Leadership> leaderships = new HashMap<>();
@@ -67,7 +69,8 @@ final class CommitOracle extends RaftOracle {
     /** By term: the last entry that the leader of this term has committed. */
     private final TreeMap<Long, Commit> lastCommitOfTerm = new TreeMap<>();
 
-    CommitOracle(ObservedGroup group, LogMatchingOracle logs) {
+    CommitOracle(Simulation simulation, ObservedGroup group, LogMatchingOracle logs) {
+        this.simulation = simulation;
         this.group = group;
         this.logs = logs;
     }
@@ -97,12 +100,7 @@ final class CommitOracle extends RaftOracle {
     }
 
     private Leadership leadership(long term, Address leader) {
-        Leadership leadership = leaderships.get(term);
-        if (leadership == null) {
-            leadership = new Leadership(leader, new HashMap<>());
-            leaderships.put(term, leadership);
-        }
-        return leadership;
+        return leaderships.computeIfAbsent(term, key -> new Leadership(leader, new HashMap<>()));
     }
 
     // ---- requests of candidates and leaders -----------------------------------------------------------------------
@@ -117,8 +115,7 @@ final class CommitOracle extends RaftOracle {
         checkNewLeader(message.from(), request.getTerm());
         checkCommittedEntries(message, request);
         if (request.getLeaderCommit() > committedIndex()) {
-            checkAndRecordCommit(
-                    message.from(), request.getTerm(), request.getLeaderCommit(), "announces the commit of", null);
+            checkAndRecordCommit(message.from(), request.getTerm(), request.getLeaderCommit(), false);
         }
     }
 
@@ -138,12 +135,17 @@ final class CommitOracle extends RaftOracle {
             return;
         }
         for (Commit commit : lastCommitOfTerm.headMap(term).values()) {
-            Violation.unless(
-                    candidacy.getLastLogIndex() >= commit.index(),
-                    Property.LEADER_COMPLETENESS,
-                    () -> leader + " was elected leader of term " + term + " with a RequestVote whose lastLogIndex is "
-                            + candidacy.getLastLogIndex() + ". But " + commit.leader() + " had committed index "
-                            + commit.index() + " in term " + commit.term() + ".");
+            long last = candidacy.getLastLogIndex();
+            Supplier<Text> facts = () -> Text.of(
+                    "raft.leader-lacks-committed",
+                    leader,
+                    term,
+                    last,
+                    commit.leader(),
+                    commit.index(),
+                    commit.term(),
+                    commit.event());
+            Violation.require(last >= commit.index(), Property.LEADER_COMPLETENESS, facts);
         }
     }
 
@@ -159,58 +161,72 @@ final class CommitOracle extends RaftOracle {
             return;
         }
         Commit commit = commits.get((int) index - 1);
-        Violation.unless(
+        Violation.require(
                 commit.term() >= leaderTerm || commit.entryTerm() == 0 || commit.entryTerm() == entryTerm,
                 Property.LEADER_COMPLETENESS,
-                () -> message.from() + ", the leader of term " + leaderTerm + ", sends " + entry(index, entryTerm)
-                        + ". But " + commit.leader() + " had committed " + entry(index, commit.entryTerm())
-                        + " in term " + commit.term() + ".");
+                () -> Text.of(
+                        "raft.leader-replaces-committed",
+                        message.from(),
+                        leaderTerm,
+                        entry(index, entryTerm),
+                        commit.leader(),
+                        entry(index, commit.entryTerm()),
+                        commit.term(),
+                        commit.event()));
     }
 
     /**
      * Checks that a leader may commit {@code index}, and records the entries up to this index as committed.
      *
-     * @param action what the leader does, as a verb for the text of a violation, for example {@code applies}
-     * @param alsoViolated another property that the same event violates; may be null
+     * @param applies whether the leader applies the entry; otherwise it announces the commit
      */
-    private void checkAndRecordCommit(Address leader, long term, long index, String action, Property alsoViolated) {
+    private void checkAndRecordCommit(Address leader, long term, long index, boolean applies) {
+        Property alsoViolated = applies ? Property.STATE_MACHINE_SAFETY : null;
         Set<Address> holders = holders(leader, term, index);
-        Violation.unless(
+        Violation.require(
                 holders.size() >= group.majority(),
                 Property.LEADER_COMPLETENESS,
                 alsoViolated,
-                () -> leader + ", the leader of term " + term + ", " + action + " index " + index
-                        + ". But in this term, only these servers are known to have this index: " + holders
-                        + ". A majority of " + group.size()
-                        + " servers is " + group.majority() + ".");
+                () -> Text.of(
+                        "raft.commit-without-majority",
+                        commitOf(leader, term, Text.of("raft.index", index), applies),
+                        Text.list(holders),
+                        group.size(),
+                        group.majority()));
         OptionalLong entryTerm = logs.entryTermInLogOf(term, index);
-        Violation.unless(
+        Violation.require(
                 entryTerm.isEmpty() || entryTerm.getAsLong() == term || holders.size() == group.size(),
                 Property.LEADER_COMPLETENESS,
                 alsoViolated,
-                () -> leader + ", the leader of term " + term + ", " + action + " "
-                        + entry(index, entryTerm.getAsLong()) + ", which " + holders
-                        + " have. A leader may count replicas only for entries of its own term: an entry of an older"
-                        + " term can still be overwritten (Raft §5.4.2, Figure 8).");
+                () -> Text.of(
+                        "raft.commit-of-older-term",
+                        commitOf(leader, term, entry(index, entryTerm.getAsLong()), applies),
+                        Text.list(holders)));
         recordCommits(leader, term, index);
+    }
+
+    private static Text commitOf(Address leader, long term, Text entry, boolean applies) {
+        return applies
+                ? Text.of("raft.leader-applies", leader, term, entry)
+                : Text.of("raft.leader-announces", leader, term, entry);
     }
 
     private void recordCommits(Address leader, long term, long index) {
         for (long each = commits.size() + 1L; each <= index; each++) {
             checkEntryWasSent(leader, each);
-            commits.add(new Commit(each, term, logs.entryTermInLogOf(term, each).orElse(0), leader));
+            commits.add(new Commit(
+                    each, term, logs.entryTermInLogOf(term, each).orElse(0), leader, simulation.eventCount()));
         }
         lastCommitOfTerm.put(term, commits.get((int) index - 1));
     }
 
     /** A confirmation alone does not show that an entry is replicated: followers could confirm what they never got. */
     private void checkEntryWasSent(Address leader, long index) {
-        Violation.unless(
+        Violation.require(
                 group.size() == 1 || group.hasScriptedMembers() || logs.wasSent(index),
                 Property.LEADER_COMPLETENESS,
                 Property.STATE_MACHINE_SAFETY,
-                () -> leader + " treats index " + index + " as committed, but no server has sent an entry with this"
-                        + " index in an AppendEntries. So a majority cannot have this entry.");
+                () -> Text.of("raft.commit-of-unsent-entry", leader, index));
     }
 
     /** The leader, and the followers that have confirmed {@code index} to it in {@code term}. */
@@ -303,20 +319,17 @@ final class CommitOracle extends RaftOracle {
         boolean leads = term != null && term == group.leaderTerm() && group.size() > 1;
         if (confirmed || leads) {
             if (index > committedIndex() || !confirmed) {
-                checkAndRecordCommit(node, term, index, "applies", Property.STATE_MACHINE_SAFETY);
+                checkAndRecordCommit(node, term, index, true);
             }
             return;
         }
-        Violation.unless(
+        Violation.require(
                 group.size() == 1,
                 Property.STATE_MACHINE_SAFETY,
-                () -> node + " applied index " + index + ", but it could not know that this entry is committed. "
-                        + (follower.leaderCommit < index
-                                ? "The highest leaderCommit in a request that it has accepted is "
-                                        + follower.leaderCommit + "."
-                                : "Its log is known to match the log of the leader of term " + follower.leaderTerm
-                                        + " only up to index " + follower.matchedIndex
-                                        + ". Later entries may conflict."));
+                () -> follower.leaderCommit < index
+                        ? Text.of("raft.applied-beyond-leader-commit", node, index, follower.leaderCommit)
+                        : Text.of(
+                                "raft.applied-beyond-match", node, index, follower.leaderTerm, follower.matchedIndex));
         if (index > committedIndex()) {
             recordCommits(node, term == null ? 0 : term, index);
         }

@@ -4,6 +4,7 @@ package io.multiraft.grader.check.raft;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
@@ -15,14 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Checks that each term has at most one leader, and that the leader has received the votes of a majority. */
 final class ElectionOracle extends RaftOracle {
 
-    private record Candidacy(Address candidate, long term) {}
-
     private final ObservedGroup group;
-    private final Map<Long, Address> leaders = new HashMap<>();
+
+    /** By term: the first request of its leader. */
+    private final Map<Long, Message> leaders = new HashMap<>();
+
     private final Map<Candidacy, Set<Address>> votes = new HashMap<>();
 
     ElectionOracle(ObservedGroup group) {
@@ -39,38 +42,36 @@ final class ElectionOracle extends RaftOracle {
 
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
-        checkLeader(message.from(), request.getTerm());
+        checkLeader(message, request.getTerm());
     }
 
     @Override
     void onSent(Message message, InstallSnapshotRequest request) {
-        checkLeader(message.from(), request.getTerm());
+        checkLeader(message, request.getTerm());
     }
 
-    private void checkLeader(Address leader, long term) {
-        Address other = leaders.putIfAbsent(term, leader);
-        if (leader.equals(other)) {
+    private void checkLeader(Message request, long term) {
+        Address leader = request.from();
+        Message other = leaders.putIfAbsent(term, request);
+        if (other != null && leader.equals(other.from())) {
             return;
         }
-        Violation.unless(
-                other == null,
-                Property.ELECTION_SAFETY,
-                () -> leader + " acts as leader of term " + term + ", but " + other + " is the leader of that term.");
+        Supplier<Text> twoLeaders = () -> Text.of("raft.two-leaders", leader, term, other.from(), other.sentEvent());
+        Violation.require(other == null, Property.ELECTION_SAFETY, twoLeaders);
         Set<Address> voters = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, term), Set.of()));
         voters.add(leader);
-        Violation.unless(
-                voters.size() >= group.majority(),
-                Property.ELECTION_SAFETY,
-                () -> leader + " acts as leader of term " + term + ", but it has only received the votes of " + voters
-                        + ". A majority of " + group.size() + " servers is " + group.majority() + "."
-                        + describeEarlierVotes(leader, term, voters));
+        if (voters.size() < group.majority()) {
+            Text facts = Text.of(
+                    "raft.leader-without-majority", leader, term, Text.list(voters), group.size(), group.majority());
+            throw new Violation(Property.ELECTION_SAFETY, Text.sentences(facts, earlierVotes(leader, term, voters)));
+        }
     }
 
     /**
      * Names servers that are not in {@code voters} but voted for the leader in an earlier term. The leader may have
      * counted their votes again.
      */
-    private String describeEarlierVotes(Address leader, long term, Set<Address> voters) {
+    private Text earlierVotes(Address leader, long term, Set<Address> voters) {
         List<Long> earlierTerms = votes.keySet().stream()
                 .filter(candidacy -> candidacy.candidate().equals(leader) && candidacy.term() < term)
                 .map(Candidacy::term)
@@ -80,9 +81,9 @@ final class ElectionOracle extends RaftOracle {
             Set<Address> others = new TreeSet<>(votes.get(new Candidacy(leader, earlier)));
             others.removeAll(voters);
             if (!others.isEmpty()) {
-                return " The votes of " + others + " were for term " + earlier + ".";
+                return Text.of("raft.earlier-votes", Text.list(others), earlier);
             }
         }
-        return "";
+        return Text.EMPTY;
     }
 }

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -81,13 +82,11 @@ final class FollowerLogOracle extends RaftOracle {
         TreeMap<Long, Long> log = logs.computeIfAbsent(message.from(), key -> new TreeMap<>());
         long index = request.getPrevLogIndex();
         Long term = log.get(index);
-        Violation.unless(
+        Violation.require(
                 term == null || term == request.getPrevLogTerm(),
                 Property.LOG_MATCHING,
-                () -> message.from() + " accepts an AppendEntries of " + request.getLeader() + ", the leader of term "
-                        + request.getTerm() + ", with prevLogIndex " + request.getPrevLogIndex() + " and prevLogTerm "
-                        + request.getPrevLogTerm() + ". "
-                        + describeConflict(message.from(), request.getPrevLogIndex(), term));
+                () -> Text.sentences(
+                        accepted(message, request), conflict(message.from(), request.getPrevLogIndex(), term)));
         if (index > 0) {
             put(log, index, request.getPrevLogTerm());
         }
@@ -96,12 +95,10 @@ final class FollowerLogOracle extends RaftOracle {
         }
     }
 
-    private String describeConflict(Address server, long index, long term) {
-        String rule = "AppendEntries 2: reply false if the terms differ (§5.3).";
+    private Text conflict(Address server, long index, long term) {
         return claimedEntries.contains(new ClaimedEntry(server, index, term))
-                ? "But its earlier RequestVote named term " + term
-                        + " for this index. Either that request was wrong, or the server violates " + rule
-                : "But the term that it last sent or confirmed for this index is " + term + ". " + rule;
+                ? Text.of("raft.accepts-despite-vote-request", term)
+                : Text.of("raft.accepts-mismatch", term);
     }
 
     /**

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks the Log Matching Property on all entries in AppendEntries requests: entries with the same index and term
@@ -67,7 +69,7 @@ final class LogMatchingOracle extends RaftOracle {
         for (LogEntry entry : request.getEntriesList()) {
             index++;
             sentIndices.add(index);
-            checkTermOrder(message, request, index, prevTerm, entry.getTerm());
+            checkTermOrder(message.from(), request.getTerm(), index, prevTerm, entry.getTerm());
             recordLeaderEntry(message.from(), leaderLog, request.getTerm(), index, entry.getTerm());
             checkSameEntry(message, index, prevTerm, entry);
             prevTerm = entry.getTerm();
@@ -82,13 +84,10 @@ final class LogMatchingOracle extends RaftOracle {
         }
         long index = request.getPrevLogIndex();
         long prevTerm = request.getPrevLogTerm();
-        Violation.unless(
+        Violation.require(
                 prevTerm <= request.getTerm() && (index == 0) == (prevTerm == 0),
                 Property.LOG_MATCHING,
-                () -> message.from() + " accepts an AppendEntries of " + request.getLeader()
-                        + ", the leader of term " + request.getTerm() + ", with prevLogIndex " + index
-                        + " and prevLogTerm " + prevTerm
-                        + ". Such an entry cannot exist.");
+                () -> Text.sentences(accepted(message, request), Text.of("raft.impossible-entry")));
         recordLeaderEntry(message.to(), logOf(request.getTerm()), request.getTerm(), index, prevTerm);
         if (request.getEntriesCount() > 0) {
             checkSameEntry(message.request(), index + 1, prevTerm, request.getEntries(0));
@@ -99,27 +98,21 @@ final class LogMatchingOracle extends RaftOracle {
     void onSent(Message message, InstallSnapshotRequest request) {
         Position last = new Position(request.getLastIncludedIndex(), request.getLastIncludedTerm());
         // this oracle does not see the entries that scripted leaders send
-        Violation.unless(
+        Violation.require(
                 group.hasScriptedMembers() || !wasSent(last.index()) || entries.containsKey(last),
                 Property.LOG_MATCHING,
-                () -> message.from() + " sends a snapshot with lastIncludedIndex " + last.index()
-                        + " and lastIncludedTerm " + last.term()
-                        + ", but no leader has sent an entry with this index and term.");
+                () -> Text.of("raft.snapshot-of-unknown-entry", message.from(), last.index(), last.term()));
     }
 
     private Map<Long, Long> logOf(long leaderTerm) {
         return leaderLogs.computeIfAbsent(leaderTerm, term -> new HashMap<>());
     }
 
-    private static void checkTermOrder(
-            Message message, AppendEntriesRequest request, long index, long prevTerm, long term) {
-        Violation.unless(
-                term >= prevTerm && term <= request.getTerm(),
-                Property.LOG_MATCHING,
-                () -> message.from() + ", the leader of term " + request.getTerm() + ", sends " + entry(index, term)
-                        + (term < prevTerm
-                                ? " after an entry of term " + prevTerm + ". Terms must not decrease within a log."
-                                : ". A leader cannot have an entry with a higher term than its own."));
+    private static void checkTermOrder(Address leader, long leaderTerm, long index, long prevTerm, long term) {
+        Supplier<Text> facts = () -> term < prevTerm
+                ? Text.of("raft.terms-decrease-in-log", leader, leaderTerm, entry(index, term), prevTerm)
+                : Text.of("raft.entry-of-future-term", leader, leaderTerm, entry(index, term));
+        Violation.require(term >= prevTerm && term <= leaderTerm, Property.LOG_MATCHING, facts);
     }
 
     private static void recordLeaderEntry(Address leader, Map<Long, Long> log, long leaderTerm, long index, long term) {
@@ -127,13 +120,8 @@ final class LogMatchingOracle extends RaftOracle {
             return;
         }
         Long knownTerm = log.putIfAbsent(index, term);
-        Violation.unless(
-                knownTerm == null || knownTerm == term,
-                Property.LOG_MATCHING,
-                () -> leader + ", the leader of term " + leaderTerm + ", has named both term " + knownTerm
-                        + " and term " + term
-                        + " for index " + index + " in its AppendEntries requests."
-                        + " They must match its log, to which a leader only appends.");
+        Supplier<Text> facts = () -> Text.of("raft.leader-changes-entry", leader, leaderTerm, knownTerm, term, index);
+        Violation.require(knownTerm == null || knownTerm == term, Property.LOG_MATCHING, facts);
     }
 
     private void checkSameEntry(Message request, long index, long prevTerm, LogEntry entry) {
@@ -145,27 +133,39 @@ final class LogMatchingOracle extends RaftOracle {
         if (known == null) {
             return;
         }
-        Violation.unless(
-                known.command().equals(entry.getCommand()),
-                Property.LOG_MATCHING,
-                () -> request.from() + " sends " + entry(index, entry.getTerm()) + " with "
-                        + ApplyOracle.describe(entry.getCommand()) + ", but "
-                        + known.request().from()
-                        + " sent this entry with a different command, " + ApplyOracle.describe(known.command())
-                        + describeEarlier(known.request(), request));
-        Violation.unless(
-                prevTerm == UNKNOWN || known.prevTerm() == UNKNOWN || known.prevTerm() == prevTerm,
-                Property.LOG_MATCHING,
-                () -> request.from() + " sends " + entry(index, entry.getTerm()) + " after an entry of term " + prevTerm
-                        + ", but " + known.request().from() + " sent it after an entry of term " + known.prevTerm()
-                        + describeEarlier(known.request(), request));
+        boolean isSameCommand = known.command().equals(entry.getCommand());
+        if (isSameCommand && (prevTerm == UNKNOWN || known.prevTerm() == UNKNOWN || known.prevTerm() == prevTerm)) {
+            return;
+        }
+        Text sent = entry(index, entry.getTerm());
+        Text time = timeOf(known.request(), request);
+        Address other = known.request().from();
+        Text facts = isSameCommand
+                ? Text.of(
+                        "raft.entry-with-two-predecessors",
+                        request.from(),
+                        sent,
+                        prevTerm,
+                        other,
+                        known.prevTerm(),
+                        time)
+                : Text.of(
+                        "raft.entry-with-two-commands",
+                        request.from(),
+                        sent,
+                        ApplyOracle.describe(entry.getCommand()),
+                        other,
+                        ApplyOracle.describe(known.command()),
+                        time);
+        throw new Violation(Property.LOG_MATCHING, facts);
     }
 
     /** Ends a sentence with the time of {@code earlier}, and says if the same sender has restarted since. */
-    private static String describeEarlier(Message earlier, Message current) {
+    private static Text timeOf(Message earlier, Message current) {
         boolean hasRestarted =
                 earlier.from().equals(current.from()) && earlier.senderIncarnation() != current.senderIncarnation();
-        return String.format(Locale.ROOT, ", at %.3f s.", earlier.sentMicros() / 1e6)
-                + (hasRestarted ? " " + current.from() + " has restarted between these two requests." : "");
+        String seconds = String.format(Locale.ROOT, "%.3f", earlier.sentMicros() / 1e6);
+        Text restart = hasRestarted ? Text.of("raft.restarted-between", current.from()) : Text.EMPTY;
+        return Text.sentences(Text.of("raft.sent-at", seconds, earlier.sentEvent()), restart);
     }
 }

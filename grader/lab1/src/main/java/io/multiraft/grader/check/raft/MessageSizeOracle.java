@@ -4,9 +4,11 @@ package io.multiraft.grader.check.raft;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import java.util.function.Supplier;
 
 /** Checks that the requests of a leader do not exceed the maximum size of a message. */
 final class MessageSizeOracle extends RaftOracle {
@@ -22,10 +24,9 @@ final class MessageSizeOracle extends RaftOracle {
     }
 
     private static void checkSize(Message message) {
-        Violation.unless(
-                message.sizeBytes() <= RaftOptions.MAX_MESSAGE_BYTES,
-                Property.SIZE_BUDGET,
-                () -> message + " has " + message.sizeBytes() + " bytes. The limit is " + RaftOptions.MAX_MESSAGE_BYTES
-                        + " bytes.");
+        int limit = RaftOptions.MAX_MESSAGE_BYTES;
+        Supplier<Text> facts = () -> Text.of(
+                "raft.message-too-large", message, message.sizeBytes(), limit, message.from(), message.methodName());
+        Violation.require(message.sizeBytes() <= limit, Property.SIZE_BUDGET, facts);
     }
 }

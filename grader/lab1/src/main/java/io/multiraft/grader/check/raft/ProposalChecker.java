@@ -4,10 +4,12 @@ package io.multiraft.grader.check.raft;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks that the servers apply only commands that were proposed, at the index that {@code propose} has returned. Each
@@ -51,20 +53,11 @@ public final class ProposalChecker {
     }
 
     private void check(long index, ByteString command) {
-        Violation.unless(
-                proposed.contains(command),
-                Property.STATE_MACHINE_SAFETY,
-                () -> describeApplied(index, command) + ", but this command was never proposed. The command of a"
-                        + " leader's no-op entry must be empty.");
+        Supplier<Text> neverProposed = () -> Text.of("raft.never-proposed", ApplyOracle.describe(command), index);
+        Violation.require(proposed.contains(command), Property.STATE_MACHINE_SAFETY, neverProposed);
         long accepted = acceptedIndex.getOrDefault(command, index);
-        Violation.unless(
-                accepted == index,
-                Property.STATE_MACHINE_SAFETY,
-                () -> describeApplied(index, command) + ", but propose had returned index " + accepted
-                        + " for this command.");
-    }
-
-    private static String describeApplied(long index, ByteString command) {
-        return "A server applied " + ApplyOracle.describe(command) + " at index " + index;
+        Supplier<Text> appliedAtOtherIndex =
+                () -> Text.of("raft.applied-at-other-index", ApplyOracle.describe(command), index, accepted);
+        Violation.require(accepted == index, Property.STATE_MACHINE_SAFETY, appliedAtOtherIndex);
     }
 }

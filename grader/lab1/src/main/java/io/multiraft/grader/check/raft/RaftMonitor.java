@@ -46,8 +46,8 @@ public final class RaftMonitor implements Observer {
         group = new ObservedGroup(members);
         LogMatchingOracle logs = new LogMatchingOracle(group);
         AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
-        commits = new CommitOracle(group, logs);
-        applies = new ApplyOracle();
+        commits = new CommitOracle(simulation, group, logs);
+        applies = new ApplyOracle(simulation);
         recovery = new RecoveryOracle(acknowledgements, group, checkDurability);
         triggerEvents = new RaftTriggerEvents(simulation, group);
         VoteOracle votes = new VoteOracle();

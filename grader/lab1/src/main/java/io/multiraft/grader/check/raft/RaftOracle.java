@@ -4,6 +4,8 @@ package io.multiraft.grader.check.raft;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
@@ -16,6 +18,7 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
  * overrides those that it needs, and throws a {@code Violation} if it finds one.
  */
 abstract class RaftOracle {
+    record Candidacy(Address candidate, long term) {}
 
     void onBoot(SimNode node) {}
 
@@ -48,7 +51,18 @@ abstract class RaftOracle {
     void onDelivered(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {}
 
     /** Describes a log entry in messages. */
-    static String entry(long index, long term) {
-        return "entry " + index + " (term " + term + ")";
+    static Text entry(long index, long term) {
+        return Text.of("raft.entry", index, term);
+    }
+
+    /** A sentence that says that the sender of {@code reply} accepts {@code request}. */
+    static Text accepted(Message reply, AppendEntriesRequest request) {
+        return Text.of(
+                "raft.accepts-request",
+                reply.from(),
+                request.getLeader(),
+                request.getTerm(),
+                request.getPrevLogIndex(),
+                request.getPrevLogTerm());
     }
 }

@@ -11,6 +11,7 @@ import io.multiraft.grader.check.raft.AcknowledgementOracle.GrantedVote;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
@@ -25,6 +26,8 @@ import io.multiraft.storage.MemoryStorage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -43,8 +46,6 @@ final class RecoveryOracle extends RaftOracle {
 
     private static final RequestVoteReply MISSING_VOTE_REPLY = RequestVoteReply.getDefaultInstance();
     private static final AppendEntriesReply MISSING_APPEND_REPLY = AppendEntriesReply.getDefaultInstance();
-
-    private record AcknowledgedState(AcknowledgedLog log, GrantedVote vote) {}
 
     private final AcknowledgementOracle acknowledgements;
     private final ObservedGroup group;
@@ -90,34 +91,23 @@ final class RecoveryOracle extends RaftOracle {
         }
         if (acknowledgements.confirmationCount() >= nextCheckAtConfirmation) {
             nextCheckAtConfirmation = acknowledgements.confirmationCount() + SAMPLING_INTERVAL;
-            check(node, acknowledgedBy(node));
+            check(node);
         }
     }
 
     @Override
     void onCrash(SimNode node) {
         if (enabled) {
-            check(node, acknowledgedBy(node));
+            check(node);
         }
     }
 
-    private AcknowledgedState acknowledgedBy(SimNode node) {
-        return new AcknowledgedState(
-                acknowledgements.log(node.address()).orElse(null),
-                acknowledgements.vote(node.address()).orElse(null));
-    }
-
-    private void check(SimNode node, AcknowledgedState acknowledged) {
-        if (acknowledged.log() == null && acknowledged.vote() == null) {
-            return;
-        }
-        checkCount++;
-        if (acknowledged.vote() != null) {
-            checkVote(node, acknowledged.vote());
-        }
-        if (acknowledged.log() != null) {
-            checkLog(node, acknowledged.log());
-        }
+    private void check(SimNode node) {
+        Optional<GrantedVote> vote = acknowledgements.vote(node.address());
+        Optional<AcknowledgedLog> log = acknowledgements.log(node.address());
+        checkCount += vote.isPresent() || log.isPresent() ? 1 : 0;
+        vote.ifPresent(granted -> checkVote(node, granted));
+        log.ifPresent(acknowledged -> checkLog(node, acknowledged));
     }
 
     private void checkVote(SimNode node, GrantedVote vote) {
@@ -130,22 +120,17 @@ final class RecoveryOracle extends RaftOracle {
                 .build();
         RequestVoteReply reply =
                 callRecoveredCopy(node, RaftServiceGrpc.getRequestVoteMethod(), request, MISSING_VOTE_REPLY);
-        Violation.unless(
-                !reply.getVoteGranted(),
-                Property.DURABILITY,
-                () -> node + " voted for " + vote.candidate() + " in term " + vote.term()
-                        + ", but after a restart it would vote for " + other
-                        + " in the same term.");
-        Violation.unless(
-                reply.getTerm() >= vote.term(),
-                Property.DURABILITY,
-                () -> node + " voted in term " + vote.term() + ", but " + describeTermAfterRestart(reply));
+        Supplier<Text> voteNotSaved =
+                () -> Text.of("raft.vote-not-saved", node, vote.candidate(), vote.term(), other, vote.event());
+        Violation.require(!reply.getVoteGranted(), Property.DURABILITY, voteNotSaved);
+        Supplier<Text> termOfVoteNotSaved =
+                () -> Text.of("raft.term-of-vote-not-saved", node, vote.term(), termAfterRestart(reply), vote.event());
+        Violation.require(reply.getTerm() >= vote.term(), Property.DURABILITY, termOfVoteNotSaved);
     }
 
     /** The term in the reply is not shown, because the copy may have adopted it from the oracle's request. */
-    private static String describeTermAfterRestart(RequestVoteReply reply) {
-        return "after a restart it would reply to RequestVote with a lower term"
-                + (reply.getTerm() == 0 ? ", or not at all." : ".");
+    private static Text termAfterRestart(RequestVoteReply reply) {
+        return reply.getTerm() == 0 ? Text.of("raft.would-not-reply") : Text.of("raft.would-reply-lower");
     }
 
     /** A member other than {@code candidate}, and other than the node itself if the group is large enough. */
@@ -158,14 +143,12 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     private void checkLog(SimNode node, AcknowledgedLog log) {
-        Violation.unless(
-                couldHaveRecovered(node, log),
-                Property.DURABILITY,
-                () -> node + " confirmed to " + log.leader() + " that it has the log up to "
-                        + entry(log.index(), log.entryTerm())
-                        + ", but after a restart it would not accept an AppendEntries that follows this entry.");
+        long event = log.reply().sentEvent();
+        Supplier<Text> facts =
+                () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event);
+        Violation.require(couldHaveRecovered(node, log), Property.DURABILITY, facts);
         if (log.term() > 1) {
-            checkTerm(node, log.term());
+            checkTerm(node, log.term(), event);
         }
     }
 
@@ -197,7 +180,7 @@ final class RecoveryOracle extends RaftOracle {
         return callRecoveredCopy(node, RaftServiceGrpc.getAppendEntriesMethod(), request, MISSING_APPEND_REPLY);
     }
 
-    private void checkTerm(SimNode node, long term) {
+    private void checkTerm(SimNode node, long term, long event) {
         RequestVoteRequest older = RequestVoteRequest.newBuilder()
                 .setTerm(term - 1)
                 .setCandidate(otherMember(node, "").text())
@@ -206,10 +189,8 @@ final class RecoveryOracle extends RaftOracle {
                 .build();
         RequestVoteReply reply =
                 callRecoveredCopy(node, RaftServiceGrpc.getRequestVoteMethod(), older, MISSING_VOTE_REPLY);
-        Violation.unless(
-                reply.getTerm() >= term,
-                Property.DURABILITY,
-                () -> node + " replied to the leader of term " + term + ", but " + describeTermAfterRestart(reply));
+        Supplier<Text> facts = () -> Text.of("raft.term-not-saved", node, term, termAfterRestart(reply), event);
+        Violation.require(reply.getTerm() >= term, Property.DURABILITY, facts);
     }
 
     @SuppressWarnings("unchecked")
@@ -236,11 +217,7 @@ final class RecoveryOracle extends RaftOracle {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a reply of " + rpc.getFullMethodName() + " cannot be parsed", e);
         } catch (IllegalStateException | IndexOutOfBoundsException | NullPointerException e) {
-            throw new Violation(
-                    Property.DURABILITY,
-                    "A copy of " + node + " that was booted from its storage throws " + e
-                            + " while it starts or handles its first request"
-                            + ". Compare the stored log, compacted index and applied index with those in memory.");
+            throw new Violation(Property.DURABILITY, Text.of("raft.copy-throws", node, e));
         }
     }
 }

@@ -5,12 +5,14 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks where snapshots come from: a server installs only snapshots that it has received, and sends only snapshots of
@@ -53,11 +55,8 @@ final class SnapshotOracle extends RaftOracle {
             return;
         }
         long applied = applies.appliedIndex(node.address());
-        Violation.unless(
-                sent <= applied,
-                Property.STATE_MACHINE_SAFETY,
-                () -> node + " sent an InstallSnapshot with lastIncludedIndex " + sent
-                        + ", but it has applied the log only up to index " + applied + ".");
+        Supplier<Text> facts = () -> Text.of("raft.snapshot-ahead-of-state", node, sent, applied);
+        Violation.require(sent <= applied, Property.STATE_MACHINE_SAFETY, facts);
     }
 
     @Override
@@ -68,11 +67,10 @@ final class SnapshotOracle extends RaftOracle {
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
         if (kind.equals("installed")) {
-            Violation.unless(
+            Violation.require(
                     received.contains(new ReceivedSnapshot(node.address(), number)),
                     Property.STATE_MACHINE_SAFETY,
-                    () -> node + " installed a snapshot up to index " + number
-                            + ", but it has received no InstallSnapshot with this lastIncludedIndex.");
+                    () -> Text.of("raft.snapshot-never-received", node, number));
         }
     }
 }

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -14,10 +15,12 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Checks the terms of all servers, the commit indices that leaders announce, and that stale requests are rejected. */
 final class TermOracle extends RaftOracle {
     private final Map<Address, Long> highestTerm = new HashMap<>();
+    private final Map<Address, Message> lastMessages = new HashMap<>();
 
     /** By sender: the highest term in messages that were sent before the sender's term was on disk. */
     private final Map<Address, Long> highestTermBeforeFsync = new HashMap<>();
@@ -32,32 +35,30 @@ final class TermOracle extends RaftOracle {
     private final Map<Follower, Long> leaderCommits = new HashMap<>();
 
     /** The leader of {@code term}, to which a server has replied in this term. */
-    private record FollowedLeader(long term, String leader) {}
+    private record FollowedLeader(long term, String leader, long event) {}
 
     private final Map<Address, FollowedLeader> lastFollowed = new HashMap<>();
 
     @Override
     void onSent(Message message, RequestVoteRequest request) {
         checkNewTerm(message, request.getTerm());
-        recordTerm(message, request.getTerm(), "sends RequestVote in term ");
+        recordTerm(message, request.getTerm());
     }
 
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
-        recordTerm(message, request.getTerm(), "sends AppendEntries in term ");
+        recordTerm(message, request.getTerm());
         long highest = leaderCommits.merge(
                 new Follower(request.getTerm(), message.to()), request.getLeaderCommit(), Math::max);
-        Violation.unless(
-                request.getLeaderCommit() >= Math.min(highest, request.getPrevLogIndex()),
-                Property.MONOTONICITY,
-                () -> message.from() + ", the leader of term " + request.getTerm() + ", announces commit index "
-                        + request.getLeaderCommit() + " to " + message.to() + " after it had announced " + highest
-                        + ".");
+        long commit = request.getLeaderCommit();
+        Supplier<Text> facts = () -> Text.of(
+                "raft.announced-commit-decreased", message.from(), request.getTerm(), commit, message.to(), highest);
+        Violation.require(commit >= Math.min(highest, request.getPrevLogIndex()), Property.MONOTONICITY, facts);
     }
 
     @Override
     void onSent(Message message, InstallSnapshotRequest request) {
-        recordTerm(message, request.getTerm(), "sends InstallSnapshot in term ");
+        recordTerm(message, request.getTerm());
     }
 
     @Override
@@ -69,7 +70,8 @@ final class TermOracle extends RaftOracle {
     void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
         checkReply(message, request.getTerm(), reply.getTerm(), reply.getSuccess());
         if (reply.getTerm() == request.getTerm()) {
-            lastFollowed.put(message.from(), new FollowedLeader(request.getTerm(), request.getLeader()));
+            lastFollowed.put(
+                    message.from(), new FollowedLeader(request.getTerm(), request.getLeader(), message.sentEvent()));
         }
     }
 
@@ -81,34 +83,36 @@ final class TermOracle extends RaftOracle {
     /** A server that has replied to the leader of a term can only become a candidate in a higher term. */
     private void checkNewTerm(Message message, long term) {
         FollowedLeader followed = lastFollowed.get(message.from());
-        Violation.unless(
-                followed == null || followed.term() != term,
-                Property.PROTOCOL,
-                () -> message.from() + " requests votes in term " + term + ", but it has already replied to "
-                        + followed.leader() + ", the leader of this term. Candidates 1: increment the current term.");
+        Supplier<Text> facts =
+                () -> Text.of("raft.candidate-keeps-term", message.from(), term, followed.leader(), followed.event());
+        Violation.require(followed == null || followed.term() != term, Property.PROTOCOL, facts);
     }
 
     private void checkReply(Message message, long requestTerm, long replyTerm, boolean accepted) {
-        recordTerm(message, replyTerm, "replies with term ");
-        Violation.unless(
-                replyTerm >= requestTerm,
-                Property.MONOTONICITY,
-                () -> message.from() + " replies to " + message.methodName() + " of term " + requestTerm + " with term "
-                        + replyTerm + ". It must adopt the higher term first.");
-        Violation.unless(
-                !accepted || replyTerm == requestTerm,
-                Property.PROTOCOL,
-                () -> message.from() + " is in term " + replyTerm + " and accepts " + message.methodName() + " of term "
-                        + requestTerm + ". It must reject a request of an older term.");
+        recordTerm(message, replyTerm);
+        Supplier<Text> termNotAdopted =
+                () -> Text.of("raft.term-not-adopted", message.from(), message.methodName(), requestTerm, replyTerm);
+        Violation.require(replyTerm >= requestTerm, Property.MONOTONICITY, termNotAdopted);
+        Supplier<Text> acceptsOlderTerm =
+                () -> Text.of("raft.accepts-older-term", message.from(), replyTerm, message.methodName(), requestTerm);
+        Violation.require(!accepted || replyTerm == requestTerm, Property.PROTOCOL, acceptsOlderTerm);
     }
 
-    private void recordTerm(Message message, long term, String action) {
+    private void recordTerm(Message message, long term) {
         Address node = message.from();
         long before = highestTerm.getOrDefault(node, 0L);
-        Violation.unless(
-                term >= before,
-                Property.MONOTONICITY,
-                () -> node + " " + action + term + ", but it was already in term " + before + ".");
+        if (term < before) {
+            Message last = lastMessages.getOrDefault(node, message);
+            Text action = message.isReply()
+                    ? Text.of("raft.replies-with-term", node, term)
+                    : Text.of("raft.sends-in-term", node, message.methodName(), term);
+            throw new Violation(
+                    Property.MONOTONICITY,
+                    last.senderIncarnation() == message.senderIncarnation()
+                            ? Text.of("raft.term-decreased", action, before, last.sentEvent())
+                            : Text.of("raft.term-lost", action, before, last.sentEvent()));
+        }
+        lastMessages.put(node, message);
         if (message.sentBeforeFsync()) {
             highestTermBeforeFsync.merge(node, term, Math::max);
         } else {

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -18,7 +19,7 @@ final class VoteOracle extends RaftOracle {
 
     private record VoterInTerm(Address voter, long term) {}
 
-    private record Vote(String candidate, int incarnation) {}
+    private record Vote(String candidate, int incarnation, long event) {}
 
     private final Map<VoterInTerm, Vote> votes = new HashMap<>();
 
@@ -63,19 +64,23 @@ final class VoteOracle extends RaftOracle {
 
     private void recordVote(Message message, long term, String candidate) {
         Address voter = message.from();
-        Vote vote = new Vote(candidate, message.senderIncarnation());
+        Vote vote = new Vote(candidate, message.senderIncarnation(), message.sentEvent());
         Vote before = votes.putIfAbsent(new VoterInTerm(voter, term), vote);
-        Violation.unless(
-                before == null || before.candidate().equals(candidate),
-                Property.VOTE_ONCE,
-                before == null || before.incarnation() == vote.incarnation() ? null : Property.DURABILITY,
-                () -> voter + " voted for " + nameOf(voter, candidate) + " in term " + term
-                        + ", but it had already voted for "
-                        + nameOf(voter, before.candidate()) + " in that term"
-                        + (before.incarnation() == vote.incarnation() ? "." : ", before it crashed and restarted."));
+        if (before == null || before.candidate().equals(candidate)) {
+            return;
+        }
+        Object second = nameOf(voter, candidate);
+        Object first = nameOf(voter, before.candidate());
+        throw before.incarnation() == vote.incarnation()
+                ? new Violation(
+                        Property.VOTE_ONCE, Text.of("raft.voted-twice", voter, second, term, first, before.event()))
+                : new Violation(
+                        Property.VOTE_ONCE,
+                        Property.DURABILITY,
+                        Text.of("raft.vote-lost", voter, second, term, first, before.event()));
     }
 
-    private static String nameOf(Address voter, String candidate) {
-        return voter.text().equals(candidate) ? "itself" : candidate;
+    private static Object nameOf(Address voter, String candidate) {
+        return voter.text().equals(candidate) ? Text.of("raft.itself") : candidate;
     }
 }

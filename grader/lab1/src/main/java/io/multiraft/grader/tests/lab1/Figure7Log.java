@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.tests.RaftNodeUnderTest;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.List;
 
@@ -29,8 +30,8 @@ final class Figure7Log {
     }
 
     /** The name of the log in the figure. */
-    String label() {
-        return "log (" + letter + ")";
+    Text label() {
+        return Text.of("raft-tests.figure7-log", letter);
     }
 
     /** Number of entries. */

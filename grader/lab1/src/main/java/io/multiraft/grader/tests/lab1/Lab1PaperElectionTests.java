@@ -2,11 +2,11 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.RequestVoteReply;
@@ -29,17 +29,11 @@ final class Lab1PaperElectionTests {
     /** Additional time for network delay, and for servers that check their election timeout only at intervals. */
     private static final Duration TOLERANCE = HEARTBEAT;
 
-    private static final String NO_HEARTBEAT =
-            ", but sent no AppendEntries as leader in the next " + TOLERANCE.toMillis() + " ms";
-
-    private static final String OLDER_TERM_VOTE_REQUEST =
-            "RequestVote 1: reply false, with the current term, if the request's term is older (§5.1).";
-    private static final String OLDER_TERM_LEADER =
-            "AppendEntries 1: reply false, with the current term, if the leader's term is older (§5.1).";
-    private static final String HIGHER_TERM =
-            "All servers 2: adopt any higher term seen in a request or reply, and become a follower (§5.1).";
-    private static final String ONE_VOTE = "RequestVote 2: vote for at most one candidate in a term (§5.2).";
-    private static final String MAJORITY = "Candidates 2: become leader with the votes of a majority, and only then.";
+    private static final Text OLDER_TERM_VOTE_REQUEST = Text.of("raft-tests.must-reject-older-candidate");
+    private static final Text OLDER_TERM_LEADER = Text.of("raft-tests.must-reject-older-leader");
+    private static final Text HIGHER_TERM = Text.of("raft-tests.must-adopt-term-of-reply");
+    private static final Text ONE_VOTE = Text.of("raft-tests.must-vote-once");
+    private static final Text MAJORITY = Text.of("raft-tests.must-count-majority");
 
     // ---- terms ----------------------------------------------------------------------------------------------------
 
@@ -60,10 +54,8 @@ final class Lab1PaperElectionTests {
         expectVoteDenied(n1, 3, 49, 50, HIGHER_TERM);
         expectVoteGranted(n1, 3, 50);
         long term = n1.awaitElection().request().getTerm();
-        n1.expect(
-                term == 51,
-                "Candidates 1: increment the current term.",
-                "n1 was in term 50 and started an election in term " + term);
+        n1.require(
+                term == 51, Text.of("raft-tests.must-increment-term"), Text.of("raft-tests.wrong-election-term", term));
     }
 
     @Graded(step = "1A", points = 1, rules = "1A.9")
@@ -78,9 +70,9 @@ final class Lab1PaperElectionTests {
         expectVoteDenied(n1, 2, 4, 4, ONE_VOTE);
 
         long candidateTerm = n1.awaitElection().request().getTerm();
-        expectVoteDenied(n1, 2, candidateTerm, candidateTerm, "Candidates 1: vote for yourself.");
+        expectVoteDenied(n1, 2, candidateTerm, candidateTerm, Text.of("raft-tests.must-vote-for-itself"));
         long leaderTerm = n1.becomeLeader();
-        expectVoteDenied(n1, 5, leaderTerm, leaderTerm, "Candidates 1: vote for yourself.");
+        expectVoteDenied(n1, 5, leaderTerm, leaderTerm, Text.of("raft-tests.must-vote-for-itself"));
     }
 
     // ---- candidates -----------------------------------------------------------------------------------------------
@@ -93,11 +85,10 @@ final class Lab1PaperElectionTests {
             expectHeartbeatAccepted(loser, 3, term);
             loser.run(HEARTBEAT);
         }
-        loser.expect(
+        loser.require(
                 loser.pollVoteRequest(2, term + 1).isEmpty(),
-                "Candidates 3: become a follower when a leader of the current term sends AppendEntries.",
-                "n1 started another election, although n3, the leader of term " + term
-                        + ", sent a heartbeat every 50 ms");
+                Text.of("raft-tests.must-follow-leader"),
+                Text.of("raft-tests.election-despite-heartbeats", term));
 
         RaftNodeUnderTest winner = trial.nodeWithScriptedPeers(5);
         expectHeartbeatAccepted(winner, 3, 4);
@@ -107,12 +98,12 @@ final class Lab1PaperElectionTests {
         expectHeartbeatRejected(winner, 3, winningTerm - 1, winningTerm);
         winner.receiveVoteReply(requestToN2, true);
         winner.receiveVoteReply(requestToN4, true);
-        winner.expect(
+        Text noLeaderAfterOlderRequest =
+                Text.of("raft-tests.no-leader-after-older-request", winningTerm, TOLERANCE.toMillis(), winningTerm - 1);
+        winner.require(
                 winner.isLeaderWithin(TOLERANCE, winningTerm),
-                "Candidates 3: an AppendEntries of an older term must not end the candidacy.",
-                "n1 received the votes from n2 and n4 in term " + winningTerm
-                        + NO_HEARTBEAT + ". Before the votes, n3 had sent an AppendEntries of term "
-                        + (winningTerm - 1));
+                Text.of("raft-tests.must-stay-candidate"),
+                noLeaderAfterOlderRequest);
     }
 
     @Graded(step = "1A", points = 1, rules = "1A.1 1A.3 1A.13")
@@ -122,27 +113,25 @@ final class Lab1PaperElectionTests {
         long term = 0;
         for (int election = 0; election < 12; election++) {
             Duration before = n1.now();
-            Incoming<RequestVoteRequest> request = n1.awaitElection();
+            RequestVoteRequest request = n1.awaitElection().request();
             timeouts.add(n1.now().minus(before));
-            n1.expect(
-                    request.request().getTerm() == term + 1
-                            && request.request().getCandidate().equals("n1"),
-                    "Candidates 1: increment the current term and request votes for yourself.",
-                    "After term " + term + ", n1 requested votes for \""
-                            + request.request().getCandidate()
-                            + "\" in term "
-                            + request.request().getTerm());
+            Text wrongRequest =
+                    Text.of("raft-tests.wrong-vote-request", term, request.getCandidate(), request.getTerm());
+            boolean isCorrect =
+                    request.getTerm() == term + 1 && request.getCandidate().equals("n1");
+            n1.require(isCorrect, Text.of("raft-tests.must-request-votes"), wrongRequest);
             term++;
             n1.receiveVoteReply(n1.awaitVoteRequest(3), false);
             expectElectionTimeout(n1, timeouts.get(election), term);
         }
-        Duration spread = Collections.max(timeouts).minus(Collections.min(timeouts));
-        n1.expect(
-                spread.toMillis() >= 10,
+        Duration shortest = Collections.min(timeouts);
+        Duration longest = Collections.max(timeouts);
+        Text facts = Text.of("raft-tests.similar-timeouts", shortest.toMillis(), longest.toMillis());
+        n1.require(
+                longest.minus(shortest).toMillis() >= 10,
                 Property.LIVENESS,
-                "Draw a new random election timeout for each election, so that split votes are rare (§5.2).",
-                "n1 waited between " + Collections.min(timeouts).toMillis() + " and "
-                        + Collections.max(timeouts).toMillis() + " ms before each of 12 elections");
+                Text.of("raft-tests.must-draw-timeouts"),
+                facts);
         checkLeaderStepsDownForHigherTerm(trial.nodeWithScriptedPeers(3));
     }
 
@@ -150,27 +139,28 @@ final class Lab1PaperElectionTests {
     private static void checkLeaderStepsDownForHigherTerm(RaftNodeUnderTest n1) {
         long term = n1.becomeLeader();
         n1.receiveReply(
-                n1.awaitAppendEntries(2, "a heartbeat", any -> true),
+                n1.awaitAppendEntries(2, Text.of("raft-tests.heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         n1.discardRequests();
         n1.run(TIMEOUT_MAX.plus(TOLERANCE));
-        n1.expect(
+        Text facts = Text.of(
+                "raft-tests.no-election-after-higher-term",
+                term,
+                term + 10,
+                TIMEOUT_MAX.plus(TOLERANCE).toMillis());
+        n1.require(
                 n1.pollVoteRequest(2, term + 11).isPresent(),
                 Property.LIVENESS,
-                "All servers 2: a leader that sees a higher term must become a follower. As it no longer hears from a"
-                        + " leader, it must then start an election.",
-                "n1, the leader of term " + term + ", received a reply of term " + (term + 10)
-                        + " from n2, and sent n2 no RequestVote of a higher term in the next "
-                        + TIMEOUT_MAX.plus(TOLERANCE).toMillis() + " ms");
+                Text.of("raft-tests.must-step-down-and-elect"),
+                facts);
     }
 
     private static void expectElectionTimeout(RaftNodeUnderTest n1, Duration elapsed, long term) {
-        n1.expect(
+        n1.require(
                 elapsed.compareTo(TIMEOUT_MIN.minusMillis(5)) >= 0
                         && elapsed.compareTo(TIMEOUT_MAX.plus(TOLERANCE)) <= 0,
-                "Candidates 4: start a new election when the election timeout elapses; it is between "
-                        + TIMEOUT_MIN.toMillis() + " and " + TIMEOUT_MAX.toMillis() + " ms.",
-                "n1 waited " + elapsed.toMillis() + " ms before it started the election of term " + term);
+                Text.of("raft-tests.must-keep-timeout", TIMEOUT_MIN.toMillis(), TIMEOUT_MAX.toMillis()),
+                Text.of("raft-tests.wrong-timeout", elapsed.toMillis(), term));
     }
 
     // ---- election timer -------------------------------------------------------------------------------------------
@@ -182,36 +172,32 @@ final class Lab1PaperElectionTests {
             expectVoteGranted(n1, 2 + term % 2, term);
             n1.run(Duration.ofMillis(150));
         }
-        expectNoElection(n1, "it had granted a vote every 150 ms");
+        expectNoElection(n1, Text.of("raft-tests.granted-votes-regularly"));
         for (int heartbeat = 0; heartbeat < 15; heartbeat++) {
             expectHeartbeatAccepted(n1, 2, 16);
             n1.run(Duration.ofMillis(150));
         }
-        expectNoElection(n1, "n2, the leader of its term, had sent a heartbeat every 150 ms");
+        expectNoElection(n1, Text.of("raft-tests.leader-sent-heartbeats"));
 
         expectHeartbeatAccepted(n1, 2, 16);
-        expectElectionDespite(
-                n1, "heartbeats from n3, the leader of the older term 15", () -> n1.appendEntries(3, 15, 0, 0, 0));
+        expectElectionDespite(n1, Text.of("raft-tests.older-heartbeats"), () -> n1.appendEntries(3, 15, 0, 0, 0));
         expectHeartbeatAccepted(n1, 2, 100);
-        expectElectionDespite(n1, "vote requests from n3 in the older term 99", () -> n1.requestVote(3, 99, 0, 0));
+        expectElectionDespite(n1, Text.of("raft-tests.older-vote-requests"), () -> n1.requestVote(3, 99, 0, 0));
         expectVoteGranted(n1, 2, 200);
-        expectElectionDespite(n1, "vote requests from n3 in term 200, after it had voted for n2", () -> {
+        expectElectionDespite(n1, Text.of("raft-tests.denied-vote-requests"), () -> {
             if (n1.pollVoteRequest(3, 201).isEmpty()) {
                 n1.requestVote(3, 200, 0, 0);
             }
         });
     }
 
-    private static void expectNoElection(RaftNodeUnderTest n1, String situation) {
-        n1.expect(
-                n1.pollVoteRequest(2, 0).isEmpty(),
-                "Followers 2: start an election only if the election timeout elapses, and you have neither heard from"
-                        + " the current leader nor granted a vote in that time.",
-                "n1 started an election, although " + situation);
+    private static void expectNoElection(RaftNodeUnderTest n1, Text situation) {
+        Text facts = Text.of("raft-tests.needless-election", situation);
+        n1.require(n1.pollVoteRequest(2, 0).isEmpty(), Text.of("raft-tests.must-reset-timer"), facts);
     }
 
     /** Repeats {@code event} every 20 ms. The event must not reset the election timer, so n1 must start an election. */
-    private static void expectElectionDespite(RaftNodeUnderTest n1, String description, Runnable event) {
+    private static void expectElectionDespite(RaftNodeUnderTest n1, Text description, Runnable event) {
         Duration begin = n1.now();
         n1.discardRequests();
         boolean electionStarted = false;
@@ -220,13 +206,11 @@ final class Lab1PaperElectionTests {
             electionStarted = n1.pollVoteRequest(2, 0).isPresent();
             event.run();
         }
-        n1.expect(
-                electionStarted,
-                Property.LIVENESS,
-                "Followers 2: only messages of the current leader and granting a vote may reset the election"
-                        + " timer.",
-                "n1 received " + description + ", and meanwhile sent n2 no RequestVote for "
-                        + n1.now().minus(begin).toMillis() + " ms");
+        Text facts = Text.of(
+                "raft-tests.election-postponed",
+                description,
+                n1.now().minus(begin).toMillis());
+        n1.require(electionStarted, Property.LIVENESS, Text.of("raft-tests.must-not-reset-timer"), facts);
     }
 
     // ---- majorities -----------------------------------------------------------------------------------------------
@@ -241,18 +225,11 @@ final class Lab1PaperElectionTests {
         long term = n1.awaitElection().request().getTerm();
         n1.receiveVoteReply(n1.awaitVoteRequest(4), true);
         earlierRequests.forEach(request -> n1.receiveVoteReply(request, true));
-        n1.expect(
-                !n1.isLeaderWithin(TOLERANCE, term),
-                Property.ELECTION_SAFETY,
-                MAJORITY,
-                "n1 became the leader of term " + term
-                        + " in a group of 5 with one vote besides its own, from n4; the votes of n2 and n3 were for"
-                        + " the previous term");
+        Text electedWithOlderVotes = Text.of("raft-tests.elected-with-older-votes", term);
+        n1.require(!n1.isLeaderWithin(TOLERANCE, term), Property.ELECTION_SAFETY, MAJORITY, electedWithOlderVotes);
         n1.receiveVoteReply(n1.awaitVoteRequest(5), true);
-        n1.expect(
-                n1.isLeaderWithin(TOLERANCE, term),
-                MAJORITY,
-                "n1 received the votes from n4 and n5 in term " + term + NO_HEARTBEAT);
+        Text noLeaderAfterVotes = Text.of("raft-tests.no-leader-after-votes", term, TOLERANCE.toMillis());
+        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfterVotes);
     }
 
     /** All but one of the votes that n1 needs arrive, each of them twice. Then the last one arrives. */
@@ -264,22 +241,21 @@ final class Lab1PaperElectionTests {
             n1.receiveVoteReply(request, true);
             n1.receiveVoteReply(request, true);
         }
-        n1.expect(
+        n1.require(
                 !n1.isLeaderWithin(Duration.ofMillis(100), term),
                 Property.ELECTION_SAFETY,
                 MAJORITY,
-                "n1 became the leader of term " + term + " in a group of " + groupSize + " with "
-                        + Quantity.of(peerVotesNeeded - 1, "vote") + " besides its own");
+                Text.of("raft-tests.elected-by-minority", term, groupSize, peerVotesNeeded - 1));
         if (groupSize == 2) {
             n1.becomeLeader();
             return;
         }
         n1.receiveVoteReply(n1.awaitVoteRequest(2 + peerVotesNeeded), true);
-        n1.expect(
-                n1.isLeaderWithin(TOLERANCE, term),
-                MAJORITY,
-                "n1 received " + Quantity.of(peerVotesNeeded, "vote") + " besides its own in term " + term
-                        + " in a group of " + groupSize + NO_HEARTBEAT);
+        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(peerVotesNeeded, term, groupSize));
+    }
+
+    private static Text noLeaderAfter(int votes, long term, int groupSize) {
+        return Text.of("raft-tests.no-leader-after-majority", votes, term, groupSize, TOLERANCE.toMillis());
     }
 
     // ---- leaders --------------------------------------------------------------------------------------------------
@@ -292,28 +268,25 @@ final class Lab1PaperElectionTests {
             expectRegularHeartbeats(n1, peer, term);
         }
         n1.receiveReply(
-                n1.awaitAppendEntries(4, "a heartbeat", any -> true),
+                n1.awaitAppendEntries(4, Text.of("raft-tests.heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
-        expectNoHeartbeats(n1, "a reply of term " + (term + 10) + " from n4");
+        expectNoHeartbeats(n1, Text.of("raft-tests.higher-reply", term + 10));
 
         term = n1.becomeLeader();
         n1.requestVote(3, term + 10, 0, 0);
-        expectNoHeartbeats(n1, "a RequestVote of term " + (term + 10) + " from n3");
+        expectNoHeartbeats(n1, Text.of("raft-tests.higher-vote-request", term + 10));
 
         term = n1.becomeLeader();
         expectHeartbeatAccepted(n1, 4, term + 10);
-        expectNoHeartbeats(n1, "an AppendEntries of term " + (term + 10) + " from n4");
+        expectNoHeartbeats(n1, Text.of("raft-tests.higher-append-entries", term + 10));
 
         Incoming<RequestVoteRequest> requestToN2 = n1.awaitElection();
         term = requestToN2.request().getTerm();
         n1.receiveVoteReply(n1.awaitVoteRequest(3), true);
         n1.receiveVoteReply(n1.awaitVoteRequest(4), true);
-        n1.expect(
-                n1.isLeaderWithin(TOLERANCE, term),
-                MAJORITY,
-                "n1 received 2 votes besides its own in term " + term + " in a group of 4" + NO_HEARTBEAT);
+        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(2, term, 4));
         n1.receiveVoteReplyOfTerm(term + 10, requestToN2, false);
-        expectNoHeartbeats(n1, "a late reply from n2 to its vote request, with term " + (term + 10));
+        expectNoHeartbeats(n1, Text.of("raft-tests.higher-late-reply", term + 10));
     }
 
     private static void expectRegularHeartbeats(RaftNodeUnderTest n1, int peer, long term) {
@@ -321,7 +294,7 @@ final class Lab1PaperElectionTests {
         for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
             n1.receiveSuccess(n1.awaitAppendEntries(
                     peer,
-                    "a heartbeat in term " + term,
+                    Text.of("raft-tests.heartbeat-in-term", term),
                     request -> request.getTerm() == term && request.getLeader().equals("n1")));
             // a leader that no longer reaches a majority may step down, so the other followers must reply too
             for (int other = 2; other <= 4; other++) {
@@ -329,68 +302,57 @@ final class Lab1PaperElectionTests {
                         .ifPresent(n1::receiveSuccess);
             }
             Duration silence = n1.now().minus(lastHeartbeat);
-            n1.expect(
+            n1.require(
                     silence.compareTo(HEARTBEAT.plusMillis(25)) <= 0,
-                    "Leaders 1: send heartbeats immediately after the election, and then every " + HEARTBEAT.toMillis()
-                            + " ms.",
-                    "n1, the leader of term " + term + ", sent no heartbeat to n" + peer + " for " + silence.toMillis()
-                            + " ms");
+                    Text.of("raft-tests.must-send-heartbeats", HEARTBEAT.toMillis()),
+                    Text.of("raft-tests.heartbeat-late", term, "n" + peer, silence.toMillis()));
             lastHeartbeat = n1.now();
         }
     }
 
     /** Expects that n1 sends no more heartbeats, because it has stepped down. */
-    private static void expectNoHeartbeats(RaftNodeUnderTest n1, String event) {
+    private static void expectNoHeartbeats(RaftNodeUnderTest n1, Text event) {
         n1.run(Duration.ofMillis(5));
         n1.discardRequests();
         n1.run(Duration.ofMillis(120));
-        n1.expect(
-                n1.pollAppendEntries(2, any -> true).isEmpty(),
-                "All servers 2: a leader that sees a higher term must become a follower (§5.1).",
-                "n1 received " + event + ", and went on sending heartbeats. It was last the leader of term "
-                        + n1.leaderTerm());
+        Text facts = Text.of("raft-tests.heartbeats-after-higher-term", event, n1.leaderTerm());
+        n1.require(n1.pollAppendEntries(2, any -> true).isEmpty(), Text.of("raft-tests.must-step-down"), facts);
     }
 
     // ---- single requests ------------------------------------------------------------------------------------------
 
     /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
     private static void expectVoteGranted(RaftNodeUnderTest n1, int candidate, long term) {
-        RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
-        n1.expect(
-                reply.getVoteGranted() && reply.getTerm() == term,
-                "RequestVote 2: in each term, grant the vote to the first candidate whose log is at least as up-to-date"
-                        + " as yours.",
-                "n1 received a RequestVote from n" + candidate + " in term " + term + ", and replied "
-                        + reply.getVoteGranted() + " with term " + reply.getTerm());
+        expectGranted(n1, n1.requestVote(candidate, term, 0, 0), candidate, term);
+    }
+
+    static void expectGranted(RaftNodeUnderTest n1, RequestVoteReply reply, int candidate, long term) {
+        Text facts = Text.of(
+                "raft-tests.reply-to-candidate", "n" + candidate, term, reply.getVoteGranted(), reply.getTerm());
+        n1.require(
+                reply.getVoteGranted() && reply.getTerm() == term, Text.of("raft-tests.must-grant-first-vote"), facts);
     }
 
     /**
      * Expects that n1, which must be in term {@code currentTerm}, does not vote for {@code n<candidate>} in
      * {@code term}.
      */
-    private static void expectVoteDenied(
-            RaftNodeUnderTest n1, int candidate, long term, long currentTerm, String rule) {
+    private static void expectVoteDenied(RaftNodeUnderTest n1, int candidate, long term, long currentTerm, Text rule) {
         RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
         Property property = term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE;
-        n1.expect(
-                !reply.getVoteGranted(),
-                property,
-                rule,
-                "n1 had seen term " + currentTerm + ", and granted its vote to n" + candidate + " in term " + term);
-        n1.expect(
-                reply.getTerm() == currentTerm,
-                rule,
-                "n1 had seen term " + currentTerm + ", and replied to n" + candidate + " with term " + reply.getTerm());
+        Text voteGranted = Text.of("raft-tests.vote-granted", currentTerm, "n" + candidate, term);
+        n1.require(!reply.getVoteGranted(), property, rule, voteGranted);
+        Text wrongReplyTerm = Text.of("raft-tests.wrong-reply-term", currentTerm, "n" + candidate, reply.getTerm());
+        n1.require(reply.getTerm() == currentTerm, rule, wrongReplyTerm);
     }
 
     /** Expects that n1 accepts a heartbeat from {@code n<leader>}, the leader of {@code term}. */
     private static void expectHeartbeatAccepted(RaftNodeUnderTest n1, int leader, long term) {
         AppendEntriesReply reply = n1.appendEntries(leader, term, 0, 0, 0);
-        n1.expect(
+        n1.require(
                 reply.getSuccess() && reply.getTerm() == term,
-                "Followers 1: respond to the requests of the leader. This reply must be true with term " + term + ".",
-                "n1 received a heartbeat from n" + leader + ", the leader of term " + term + ", and replied "
-                        + reply.getSuccess() + " with term " + reply.getTerm());
+                Text.of("raft-tests.must-accept-heartbeat", term),
+                Text.of("raft-tests.reply-to-leader", "n" + leader, term, reply.getSuccess(), reply.getTerm()));
     }
 
     /**
@@ -399,10 +361,9 @@ final class Lab1PaperElectionTests {
      */
     private static void expectHeartbeatRejected(RaftNodeUnderTest n1, int leader, long term, long currentTerm) {
         AppendEntriesReply reply = n1.appendEntries(leader, term, 0, 0, 0);
-        n1.expect(
-                !reply.getSuccess() && reply.getTerm() == currentTerm,
-                OLDER_TERM_LEADER,
-                "n1 had seen term " + currentTerm + ", received a heartbeat from n" + leader + ", the leader of term "
-                        + term + ", and replied " + reply.getSuccess() + " with term " + reply.getTerm());
+        long replyTerm = reply.getTerm();
+        Text facts = Text.of(
+                "raft-tests.reply-to-older-leader", currentTerm, "n" + leader, term, reply.getSuccess(), replyTerm);
+        n1.require(!reply.getSuccess() && replyTerm == currentTerm, OLDER_TERM_LEADER, facts);
     }
 }

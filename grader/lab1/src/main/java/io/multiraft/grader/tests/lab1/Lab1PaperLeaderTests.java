@@ -5,17 +5,18 @@ import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.lastEntryIndex;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -28,15 +29,10 @@ final class Lab1PaperLeaderTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final String MAJORITY = "Leaders 4: an entry is committed when a majority of the servers has it.";
-    private static final String CURRENT_TERM =
-            "Leaders 4: commit an entry by counting replicas only if it is from the current term (§5.4.2, Figure 8).";
-    private static final String MATCH_INDEX =
-            "Leaders 3: a successful reply sets matchIndex to the last entry of its own request, and counts only in"
-                    + " the term of that request.";
-    private static final String LOG_REPAIR =
-            "Leaders 3: if a follower rejects an AppendEntries, decrement nextIndex and retry, until the logs match"
-                    + " (§5.3).";
+    private static final Text MAJORITY = Text.of("raft-tests.must-commit-with-majority");
+    private static final Text CURRENT_TERM = Text.of("raft-tests.must-commit-own-term");
+    private static final Text MATCH_INDEX = Text.of("raft-tests.must-match-request");
+    private static final Text LOG_REPAIR = Text.of("raft-tests.must-repair-log");
 
     // ---- commitment -----------------------------------------------------------------------------------------------
 
@@ -62,10 +58,11 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower last = followers[repliesNeeded - 1];
         last.acceptOnly(request -> lastEntryIndex(request) < entry.index());
         ScriptedFollower.respondFor(n1, SHORT_TIME, followers);
-        expectNotCommitted(n1, entry, MAJORITY, "only " + repliesNeeded + " of " + groupSize + " servers had it");
+        expectNotCommitted(n1, entry, MAJORITY, Text.of("raft-tests.only-minority-has-it", repliesNeeded, groupSize));
         last.acceptOnly(request -> true);
         expectCommitted(n1, entry, "x", followers);
-        n1.awaitAppendEntries(2, "a leaderCommit of " + entry.index(), any -> any.getLeaderCommit() >= entry.index());
+        n1.awaitAppendEntries(
+                2, Text.of("raft-tests.leader-commit", entry.index()), any -> any.getLeaderCommit() >= entry.index());
     }
 
     /**
@@ -73,7 +70,7 @@ final class Lab1PaperLeaderTests {
      * end, n4 completes the majority.
      */
     private static void checkOtherRepliesDoNotCommitTheEntry(RaftNodeUnderTest n1) {
-        expectProposalRejected(n1, "while it was a follower");
+        expectProposalRejected(n1, Text.of("raft-tests.while-follower"));
         long term = n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, 2);
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
@@ -88,22 +85,16 @@ final class Lab1PaperLeaderTests {
         n5.acceptOnly(any -> false);
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3, n5);
         n5.releaseReplies();
-        expectNotCommitted(
-                n1,
-                second,
-                MATCH_INDEX,
-                "only n2 had acknowledged it. n3 had rejected requests, and n5 had acknowledged earlier entries only");
+        expectNotCommitted(n1, second, MATCH_INDEX, Text.of("raft-tests.only-n2-acknowledged"));
         expectCommitted(n1, second, "second", n4);
 
         n1.appendEntries(3, term + 1, 0, 0, 0);
-        expectProposalRejected(n1, "after n3 had become the leader of a higher term");
+        expectProposalRejected(n1, Text.of("raft-tests.after-new-leader"));
     }
 
-    private static void expectProposalRejected(RaftNodeUnderTest n1, String when) {
-        n1.expect(
-                n1.propose("refused").isEmpty(),
-                "Leaders 2: only the leader may accept commands from clients.",
-                "n1 accepted a command " + when);
+    private static void expectProposalRejected(RaftNodeUnderTest n1, Text when) {
+        Text facts = Text.of("raft-tests.accepted-command", when);
+        n1.require(n1.propose("refused").isEmpty(), Text.of("raft-tests.must-refuse-commands"), facts);
     }
 
     // ---- late replies ---------------------------------------------------------------------------------------------
@@ -136,8 +127,7 @@ final class Lab1PaperLeaderTests {
                 n1,
                 entry,
                 MATCH_INDEX,
-                "only n4 had acknowledged it in term " + secondTerm + ". The reply from n2, up to index "
-                        + n2.lastLogIndex() + ", belonged to term " + firstTerm);
+                Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm));
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
     }
 
@@ -155,11 +145,7 @@ final class Lab1PaperLeaderTests {
         ProposedEntry entry = propose(n1, "kept");
         ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, 4, newerEntry));
         expectNotCommitted(
-                n1,
-                entry,
-                MATCH_INDEX,
-                "only n4 had acknowledged it in term " + secondTerm + ". n2 had acknowledged index " + lost.index()
-                        + " in term " + firstTerm + ", when n1 had another entry at this index");
+                n1, entry, MATCH_INDEX, Text.of("raft-tests.match-of-older-term", secondTerm, lost.index(), firstTerm));
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
     }
 
@@ -180,13 +166,11 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
         int requestsBefore = n3.requestsWithEntries();
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(5), n2, n3);
-        n1.expect(
+        n1.require(
                 n3.requestsWithEntries() == requestsBefore,
                 Property.RPC_BUDGET,
-                "Leaders 3: ignore a rejection that is older than a successful reply.",
-                "n1 received rejections that n3 had sent before its log matched, and then sent "
-                        + (n3.requestsWithEntries() - requestsBefore)
-                        + " more requests with entries that n3 already had");
+                Text.of("raft-tests.must-ignore-late-rejection"),
+                Text.of("raft-tests.resent-after-late-rejection", n3.requestsWithEntries() - requestsBefore));
     }
 
     // ---- Figure 7 -------------------------------------------------------------------------------------------------
@@ -214,36 +198,26 @@ final class Lab1PaperLeaderTests {
 
     private static void expectCaughtUp(
             RaftNodeUnderTest n1, ScriptedFollower follower, ProposedEntry last, ScriptedFollower... all) {
-        String name = Figure7Log.FOLLOWERS.get(follower.number() - 2).label();
+        Text name = Figure7Log.FOLLOWERS.get(follower.number() - 2).label();
+        String server = "n" + follower.number();
         LogEntry[] log = Figure7Log.LEADER.entries();
-        boolean caughtUp = ScriptedFollower.respondUntil(
-                n1,
-                TIMEOUT,
-                () -> follower.entryAt(last.index())
-                        .filter(e -> e.getTerm() == last.term())
-                        .isPresent(),
-                all);
-        n1.expect(
-                caughtUp,
-                Property.LIVENESS,
-                LOG_REPAIR,
-                "n1, the leader of term " + last.term() + ", did not replicate its log up to index " + last.index()
-                        + " to n" + follower.number() + ", which started with " + name
-                        + " of Figure 7, in the last " + TIMEOUT.toSeconds() + " s");
+        boolean caughtUp =
+                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> follower.has(last.index(), last.term()), all);
+        Text lags = Text.of(
+                "raft-tests.figure7-not-repaired", last.term(), last.index(), server, name, TIMEOUT.toSeconds());
+        n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR, lags);
         for (int index = 1; index <= log.length; index++) {
-            n1.expect(
+            n1.require(
                     follower.entryAt(index).equals(Optional.of(log[index - 1])),
                     Property.LOG_MATCHING,
                     LOG_REPAIR,
-                    "n" + follower.number() + ", which started with " + name
-                            + " of Figure 7, differs from the leader's log in that figure at index " + index);
+                    Text.of("raft-tests.figure7-differs", server, name, index));
         }
-        n1.expect(
+        n1.require(
                 follower.rejections() <= 30,
                 Property.RPC_BUDGET,
-                "Leaders 3: each rejection moves nextIndex back, so there are no more rejections than entries (§5.3).",
-                "n" + follower.number() + ", which started with " + name + " of Figure 7, had to reject "
-                        + follower.rejections() + " requests");
+                Text.of("raft-tests.must-move-back"),
+                Text.of("raft-tests.figure7-rejections", server, name, follower.rejections()));
     }
 
     // ---- Figure 8 -------------------------------------------------------------------------------------------------
@@ -254,26 +228,23 @@ final class Lab1PaperLeaderTests {
         long term = playFigure8(n1, () -> {}).term();
         n1.appendEntries(5, term + 1, 0, 0, 2, entry(3, "by n5"), entry(term + 1, "by n5, too"));
         n1.run(SHORT_TIME);
-        n1.expect(
-                n1.lastApplied() == 2 && n1.appliedCommand(1).equals("by n5"),
-                Property.STATE_MACHINE_SAFETY,
-                "Figure 8 (d): n5 can become leader and overwrite the entry of the older term.",
-                "n1 must apply exactly the 2 entries from n5, the leader of term " + (term + 1)
-                        + ", the first with the command \"by n5\". It applied "
-                        + Quantity.of(n1.lastApplied(), "entry")
-                        + (n1.lastApplied() == 0
-                                ? ""
-                                : ", starting with \"" + beginningOf(n1.appliedCommand(1)) + '"'));
-        checkFigure8e(trial.nodeWithScriptedPeers(5));
+        long applied = n1.lastApplied();
+        Text facts = applied == 0
+                ? Text.of("raft-tests.figure8-nothing-applied", term + 1)
+                : Text.of("raft-tests.figure8-applied", term + 1, applied, beginningOf(n1.appliedCommand(1)));
+        boolean isOverwritten = applied == 2 && n1.appliedCommand(1).equals("by n5");
+        n1.require(isOverwritten, Property.STATE_MACHINE_SAFETY, Text.of("raft-tests.must-allow-overwriting"), facts);
+        RaftNodeUnderTest survivor = trial.nodeWithScriptedPeers(5);
+        playFigure8e(survivor, playFigure8(survivor, () -> {}));
     }
 
     /** Figure 8 (e): the leader replicates an entry of its own term, which also commits the older one. */
-    private static void checkFigure8e(RaftNodeUnderTest n1) {
-        Figure8 figure = playFigure8(n1, () -> {});
+    static ProposedEntry playFigure8e(RaftNodeUnderTest n1, Figure8 figure) {
         ProposedEntry newEntry = propose(n1, "of its own term");
         figure.n2().acceptOnly(any -> true);
         figure.n3().acceptOnly(any -> true);
         expectCommitted(n1, newEntry, "of its own term", figure.n2(), figure.n3());
+        return newEntry;
     }
 
     /** The state in Figure 8 (c): n1 is the leader of {@code term}, and n2 and n3 have its entry of an older term. */
@@ -298,19 +269,10 @@ final class Lab1PaperLeaderTests {
         n3.acceptOnly(request -> lastEntryIndex(request) <= oldEntry.index());
         boolean replicated = ScriptedFollower.respondUntil(
                 n1, TIMEOUT, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
-        n1.expect(
-                replicated,
-                Property.LIVENESS,
-                LOG_REPAIR,
-                "n1, the leader of term " + term + ", did not replicate its entry of term " + firstTerm
-                        + " to both n2 and n3 within " + TIMEOUT.toSeconds() + " s after its election. In this test,"
-                        + " requests that go beyond this entry of 600 KiB are lost");
+        Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, TIMEOUT.toSeconds());
+        n1.require(replicated, Property.LIVENESS, LOG_REPAIR, facts);
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(3), n2, n3);
-        expectNotCommitted(
-                n1,
-                oldEntry,
-                CURRENT_TERM,
-                "n1 is the leader of term " + term + ", and no entry of that term is on a majority yet");
+        expectNotCommitted(n1, oldEntry, CURRENT_TERM, Text.of("raft-tests.no-entry-of-own-term", term));
         return new Figure8(term, n2, n3);
     }
 
@@ -324,39 +286,33 @@ final class Lab1PaperLeaderTests {
     /** Proposes a command to the leader n1, which must accept it. */
     static ProposedEntry propose(RaftNodeUnderTest n1, String command) {
         return n1.propose(command)
-                .orElseThrow(() -> new Violation(
-                        Property.LIVENESS,
-                        "n1 must be the leader by now, but it did not accept a command. Leaders 2: accept commands"
-                                + " from clients."));
+                .orElseThrow(() -> new Violation(Property.LIVENESS, Text.of("raft-tests.leader-refuses-command")));
     }
 
     /** Expects that n1 commits and applies the entry while {@code followers} reply to its requests. */
     static void expectCommitted(
             RaftNodeUnderTest n1, ProposedEntry entry, String command, ScriptedFollower... followers) {
-        n1.expect(
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n1.lastApplied() >= entry.index(), followers),
-                Property.LIVENESS,
-                MAJORITY,
-                "n1, the leader of term " + entry.term() + ", did not apply index " + entry.index()
-                        + " in the last " + TIMEOUT.toSeconds() + " s, although "
-                        + (followers.length == 0
-                                ? "it alone is a majority"
-                                : "enough followers for a majority had the entry or were reachable"));
-        n1.expect(
-                n1.appliedCommand(entry.index()).equals(command),
+        long index = entry.index();
+        boolean isApplied = ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n1.lastApplied() >= index, followers);
+        boolean isReplicated = Stream.of(followers).allMatch(follower -> follower.has(index, entry.term()));
+        Text replication =
+                isReplicated ? Text.of("raft-tests.enough-followers") : Text.of("raft-tests.followers-lack-entry");
+        Text situation = followers.length == 0 ? Text.of("raft-tests.alone-a-majority") : replication;
+        Text notApplied = Text.of("raft-tests.not-applied", entry.term(), index, TIMEOUT.toSeconds(), situation);
+        n1.require(isApplied, Property.LIVENESS, MAJORITY, notApplied);
+        String applied = n1.appliedCommand(index);
+        Text facts = Text.of("raft-tests.applied-other-command", beginningOf(applied), index, beginningOf(command));
+        n1.require(
+                applied.equals(command),
                 Property.STATE_MACHINE_SAFETY,
-                "Leaders 2: apply a command at the index that propose returned for it.",
-                "n1 applied the command \"" + beginningOf(n1.appliedCommand(entry.index())) + "\" at index "
-                        + entry.index() + " instead of \"" + beginningOf(command) + '"');
+                Text.of("raft-tests.must-apply-at-index"),
+                facts);
     }
 
     /** Expects that n1 has not applied the entry; {@code situation} completes "although …". */
-    private static void expectNotCommitted(RaftNodeUnderTest n1, ProposedEntry entry, String rule, String situation) {
+    private static void expectNotCommitted(RaftNodeUnderTest n1, ProposedEntry entry, Text rule, Text situation) {
         n1.run(SHORT_TIME);
-        n1.expect(
-                n1.lastApplied() < entry.index(),
-                Property.LEADER_COMPLETENESS,
-                rule,
-                "n1 applied index " + entry.index() + " of term " + entry.term() + ", although " + situation);
+        Text facts = Text.of("raft-tests.applied-too-early", entry.index(), entry.term(), situation);
+        n1.require(n1.lastApplied() < entry.index(), Property.LEADER_COMPLETENESS, rule, facts);
     }
 }

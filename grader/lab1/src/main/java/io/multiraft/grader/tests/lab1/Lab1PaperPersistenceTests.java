@@ -8,6 +8,7 @@ import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
@@ -26,12 +27,9 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperPersistenceTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
-    private static final String TERM =
-            "currentTerm is persistent: save it before you reply, and load it after a restart (Figure 2).";
-    private static final String VOTE =
-            "votedFor is persistent: save it before you reply, and load it after a restart (Figure 2).";
-    private static final String LOG =
-            "log[] is persistent: save changes before you reply, and load it after a restart (Figure 2).";
+    private static final Text TERM = Text.of("raft-tests.must-save-term");
+    private static final Text VOTE = Text.of("raft-tests.must-save-vote");
+    private static final Text LOG = Text.of("raft-tests.must-save-log");
 
     // ---- term and vote --------------------------------------------------------------------------------------------
 
@@ -66,12 +64,9 @@ final class Lab1PaperPersistenceTests {
         n1.restart();
         expectVoteDenied(n1, 3, term - 1, term);
         AppendEntriesReply reply = n1.appendEntries(3, term - 1, 0, 0, 0);
-        n1.expect(
-                !reply.getSuccess() && reply.getTerm() == term,
-                Property.DURABILITY,
-                TERM,
-                "n1 learned of term " + term + ", restarted, and replied " + reply.getSuccess() + " with term "
-                        + reply.getTerm() + " to n3, the leader of term " + (term - 1));
+        Text facts =
+                Text.of("raft-tests.older-leader-after-restart", term, reply.getSuccess(), reply.getTerm(), term - 1);
+        n1.require(!reply.getSuccess() && reply.getTerm() == term, Property.DURABILITY, TERM, facts);
         expectVoteGranted(n1, 3, term);
         long newerTerm = term + n1.random().nextInt(10, 30);
         n1.receiveVoteReplyOfTerm(newerTerm, n1.awaitElection(), false);
@@ -89,12 +84,8 @@ final class Lab1PaperPersistenceTests {
             expectVoteDenied(n1, 2, term, term);
             expectVoteDenied(n1, 3, term - 1, term);
             long next = n1.awaitElection().request().getTerm();
-            n1.expect(
-                    next == term + 1,
-                    Property.DURABILITY,
-                    TERM,
-                    "n1 was a candidate in term " + term + ", restarted, and started its next election in term "
-                            + next);
+            Text facts = Text.of("raft-tests.election-after-restart", term, next);
+            n1.require(next == term + 1, Property.DURABILITY, TERM, facts);
         }
     }
 
@@ -105,10 +96,11 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 2);
         n1.restart();
-        expectEntryKept(n1, n1.appendEntries(2, 2, 3, 2, 0), "a heartbeat after index 3 of term 2");
+        expectEntryKept(n1, n1.appendEntries(2, 2, 3, 2, 0), Text.of("raft-tests.heartbeat-after-index-of-term", 3, 2));
         long term = expectLastEntry(n1, 3, 2);
         LogEntry second = entry(term + 1, "second");
-        expectEntryKept(n1, n1.appendEntries(3, term + 1, 1, 1, 0, second), "a new entry after index 1 of term 1");
+        expectEntryKept(
+                n1, n1.appendEntries(3, term + 1, 1, 1, 0, second), Text.of("raft-tests.new-entry-after", 1, 1));
         n1.restart();
         n1.restart();
         expectLastEntry(n1, 2, term + 1);
@@ -116,16 +108,16 @@ final class Lab1PaperPersistenceTests {
         expectEntryKept(
                 n1,
                 n1.appendEntries(3, term + 5, 2, term + 1, 0, third),
-                "a new entry after index 2 of term " + (term + 1));
+                Text.of("raft-tests.new-entry-after", 2, term + 1));
         n1.restart();
         n1.run(SHORT_TIME);
-        n1.expect(
-                n1.lastApplied() == 0,
-                Property.STATE_MACHINE_SAFETY,
-                "commitIndex is volatile: after a restart, a server learns it again from the leader (Figure 2).",
-                "n1 restarted and applied index " + n1.lastApplied() + " before a leader had sent a leaderCommit");
+        Text facts = Text.of("raft-tests.applied-after-restart", n1.lastApplied());
+        n1.require(
+                n1.lastApplied() == 0, Property.STATE_MACHINE_SAFETY, Text.of("raft-tests.must-relearn-commit"), facts);
         expectEntryKept(
-                n1, n1.appendEntries(3, term + 5, 3, term + 5, 3), "a heartbeat after index 3 of term " + (term + 5));
+                n1,
+                n1.appendEntries(3, term + 5, 3, term + 5, 3),
+                Text.of("raft-tests.heartbeat-after-index-of-term", 3, term + 5));
         expectApplied(n1, 1, "1@1", "second", "third");
     }
 
@@ -142,21 +134,21 @@ final class Lab1PaperPersistenceTests {
         n1.restart();
         n1.discardRequests();
         n1.run(SHORT_TIME);
-        n1.expect(
+        n1.require(
                 n1.pollAppendEntries(2, any -> true).isEmpty(),
-                "A server must start as a follower (§5.2).",
-                "n1, the leader of term " + term + ", restarted and sent AppendEntries without a new election");
+                Text.of("raft-tests.must-start-as-follower"),
+                Text.of("raft-tests.leads-after-restart", term));
         expectLastEntry(n1, second.index(), term);
 
         n1.becomeLeader(2);
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
         ProposedEntry third = Lab1PaperLeaderTests.propose(n1, "third");
         Lab1PaperLeaderTests.expectCommitted(n1, third, "third", n3);
-        n1.expect(
+        n1.require(
                 n3.entryAt(second.index()).equals(Optional.of(entry(term, "second"))),
                 Property.DURABILITY,
                 LOG,
-                "n1 was elected again, but did not send n3 its entry at index " + second.index() + " of term " + term);
+                Text.of("raft-tests.entry-not-sent", second.index(), term));
         expectApplied(n1, second.index(), "second");
     }
 
@@ -166,10 +158,7 @@ final class Lab1PaperPersistenceTests {
     void aLeaderThatCrashesAsInFigure8StillHasItsOldEntry(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         Lab1PaperLeaderTests.Figure8 figure = Lab1PaperLeaderTests.playFigure8(n1, n1::restart);
-        figure.n2().acceptOnly(any -> true);
-        figure.n3().acceptOnly(any -> true);
-        ProposedEntry newEntry = Lab1PaperLeaderTests.propose(n1, "of its own term");
-        Lab1PaperLeaderTests.expectCommitted(n1, newEntry, "of its own term", figure.n2(), figure.n3());
+        ProposedEntry newEntry = Lab1PaperLeaderTests.playFigure8e(n1, figure);
         n1.restart();
         expectLastEntry(n1, newEntry.index(), figure.term());
     }
@@ -196,13 +185,7 @@ final class Lab1PaperPersistenceTests {
 
     /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
     private static void expectVoteGranted(RaftNodeUnderTest n1, int candidate, long term) {
-        RequestVoteReply reply = requestVote(n1, candidate, term);
-        n1.expect(
-                reply.getVoteGranted() && reply.getTerm() == term,
-                "RequestVote 2: in each term, grant the vote to the first candidate whose log is at least as up-to-date"
-                        + " as yours.",
-                "n1 received a RequestVote from n" + candidate + " in term " + term + ", and replied "
-                        + reply.getVoteGranted() + " with term " + reply.getTerm());
+        Lab1PaperElectionTests.expectGranted(n1, requestVote(n1, candidate, term), candidate, term);
     }
 
     /**
@@ -211,19 +194,16 @@ final class Lab1PaperPersistenceTests {
      */
     private static void expectVoteDenied(RaftNodeUnderTest n1, int candidate, long term, long currentTerm) {
         RequestVoteReply reply = requestVote(n1, candidate, term);
-        n1.expect(
-                reply.getTerm() == currentTerm,
-                Property.DURABILITY,
-                TERM,
-                "n1 had seen term " + currentTerm + ", restarted, and replied to n" + candidate + " with term "
-                        + reply.getTerm());
-        n1.expect(
+        Text replyTermAfterRestart =
+                Text.of("raft-tests.reply-term-after-restart", currentTerm, "n" + candidate, reply.getTerm());
+        n1.require(reply.getTerm() == currentTerm, Property.DURABILITY, TERM, replyTermAfterRestart);
+        n1.require(
                 !reply.getVoteGranted(),
                 term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE,
                 VOTE,
-                "n1 had " + (term < currentTerm ? "seen term " : "voted for another candidate in term ")
-                        + currentTerm + ", restarted, and granted its vote to n"
-                        + candidate + " in term " + term);
+                term < currentTerm
+                        ? Text.of("raft-tests.older-vote-after-restart", currentTerm, "n" + candidate, term)
+                        : Text.of("raft-tests.second-vote-after-restart", "n" + candidate, term));
     }
 
     /**
@@ -231,45 +211,32 @@ final class Lab1PaperPersistenceTests {
      *
      * @param request describes the request in messages
      */
-    private static void expectEntryKept(RaftNodeUnderTest n1, AppendEntriesReply reply, String request) {
-        n1.expect(
-                reply.getSuccess(),
-                Property.DURABILITY,
-                LOG,
-                "n1 restarted and rejected " + request
-                        + ", although it had acknowledged the entry at that index before the restart");
+    private static void expectEntryKept(RaftNodeUnderTest n1, AppendEntriesReply reply, Text request) {
+        n1.require(reply.getSuccess(), Property.DURABILITY, LOG, Text.of("raft-tests.rejected-after-restart", request));
     }
 
     /** Checks that n1's next vote request names this last log entry; returns the term of that request. */
     private static long expectLastEntry(RaftNodeUnderTest n1, long index, long term) {
-        RequestVoteRequest voteRequest = n1.awaitElection().request();
-        n1.expect(
-                voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
-                Property.DURABILITY,
-                LOG,
-                "After its restart, the last entry of n1 must be at index " + index + " of term " + term
-                        + ". Its next RequestVote names index "
-                        + voteRequest.getLastLogIndex() + " of term "
-                        + voteRequest.getLastLogTerm());
-        return voteRequest.getTerm();
+        RequestVoteRequest vote = n1.awaitElection().request();
+        Text facts = Text.of(
+                "raft-tests.last-entry-after-restart", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());
+        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
+        n1.require(isCorrect, Property.DURABILITY, LOG, facts);
+        return vote.getTerm();
     }
 
     /** Checks that n1 applies {@code commands}, the first of them at {@code firstIndex}. */
     private static void expectApplied(RaftNodeUnderTest n1, long firstIndex, String... commands) {
         n1.run(SHORT_TIME);
-        n1.expect(
+        n1.require(
                 n1.lastApplied() >= firstIndex + commands.length - 1,
                 Property.LIVENESS,
-                "All servers 1: apply every committed entry.",
-                "n1 restarted and applied only " + n1.lastApplied() + " of " + (firstIndex + commands.length - 1)
-                        + " committed entries");
+                Text.of("raft-tests.must-apply-all"),
+                Text.of("raft-tests.few-applied-after-restart", n1.lastApplied(), firstIndex + commands.length - 1));
         for (int i = 0; i < commands.length; i++) {
-            n1.expect(
-                    n1.appliedCommand(firstIndex + i).equals(commands[i]),
-                    Property.STATE_MACHINE_SAFETY,
-                    LOG,
-                    "The command at index " + (firstIndex + i) + " is \"" + commands[i] + "\", but n1 applied \""
-                            + n1.appliedCommand(firstIndex + i) + '"');
+            String applied = n1.appliedCommand(firstIndex + i);
+            Text facts = Text.of("raft-tests.wrong-command-after-restart", firstIndex + i, commands[i], applied);
+            n1.require(applied.equals(commands[i]), Property.STATE_MACHINE_SAFETY, LOG, facts);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.LogEntry;
@@ -14,6 +15,7 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -25,19 +27,10 @@ final class Lab1PaperReplicationTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = RaftOptions.DEFAULT.electionTimeoutMax();
 
-    private static final String UP_TO_DATE =
-            "RequestVote 2: grant the vote only if the candidate's log is at least as up-to-date as yours. Compare the"
-                    + " terms of the last entries first, and then the lengths of the logs (§5.4.1).";
-    private static final String CONSISTENCY =
-            "AppendEntries 2: reply false if the log has no entry at prevLogIndex, or one of another term (§5.3).";
-    private static final String CONFLICT =
-            "AppendEntries 3: delete an entry only if it conflicts with a new one, and then with all that follow it"
-                    + " (§5.3).";
-    private static final String COMMIT =
-            "AppendEntries 5: set commitIndex to leaderCommit, but no higher than the last entry of the request.";
-
-    /** Explains the notation for entries; appended to the failure messages that use it. */
-    private static final String NOTATION = " (3@2 is the entry at index 3 with term 2)";
+    private static final Text UP_TO_DATE = Text.of("raft-tests.must-compare-logs");
+    private static final Text CONSISTENCY = Text.of("raft-tests.must-check-prev-entry");
+    private static final Text CONFLICT = Text.of("raft-tests.must-delete-conflicts");
+    private static final Text COMMIT = Text.of("raft-tests.must-follow-leader-commit");
 
     // ---- votes ----------------------------------------------------------------------------------------------------
 
@@ -60,14 +53,11 @@ final class Lab1PaperReplicationTests {
         for (long term = 19; n1.pollVoteRequest(2, 0).isEmpty(); term++) {
             n1.run(Duration.ofMillis(20));
             n1.requestVote(3, term, 2, 3);
-            n1.expect(
+            n1.require(
                     n1.now().minus(begin).compareTo(TIMEOUT_MAX.plusMillis(75)) < 0,
                     Property.LIVENESS,
-                    "Followers 2: only messages of the current leader and granting a vote may reset the election"
-                            + " timer.",
-                    "n1 sent n2 no RequestVote within the maximum election timeout after it had last granted a vote."
-                            + " It received vote requests of higher and higher terms from n3,"
-                            + " whose log is less up-to-date");
+                    Text.of("raft-tests.must-not-reset-timer"),
+                    Text.of("raft-tests.election-postponed-by-stale-log"));
         }
     }
 
@@ -75,14 +65,11 @@ final class Lab1PaperReplicationTests {
     private static void expectVote(
             RaftNodeUnderTest n1, long term, long lastLogIndex, long lastLogTerm, boolean granted) {
         RequestVoteReply reply = n1.requestVote(3, term, lastLogIndex, lastLogTerm);
-        n1.expect(
+        n1.require(
                 reply.getVoteGranted() == granted && reply.getTerm() == term,
                 granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS,
                 UP_TO_DATE,
-                "n1, which has acknowledged entries up to index 3 with term 3, "
-                        + (reply.getVoteGranted() ? "granted" : "denied")
-                        + " its vote to n3, whose last entry is at index " + lastLogIndex + " with term " + lastLogTerm
-                        + ". The request was of term " + term + ", and the reply of term " + reply.getTerm());
+                Text.of("raft-tests.vote-with-log", decision(reply), lastLogIndex, lastLogTerm, term, reply.getTerm()));
     }
 
     // ---- entries --------------------------------------------------------------------------------------------------
@@ -95,9 +82,10 @@ final class Lab1PaperReplicationTests {
         expectRejected(n1, n1.appendEntries(3, 5, 5, 5, 2), 5, 5);
         expectRejected(n1, n1.appendEntries(3, 5, 4, 4, 2, log[4]), 4, 4);
         expectRejected(n1, n1.appendEntries(3, 5, 3, 4, 2, log[3], log[4]), 3, 4);
-        expectAccepted(n1, n1.appendEntries(3, 5, 2, 1, 0, log[2], log[3], log[4]), "3@4, 4@4 and 5@5 after 2@1");
-        expectAccepted(n1, n1.appendEntries(3, 5, 5, 5, 0), "a heartbeat after 5@5");
-        expectAccepted(n1, n1.appendEntries(3, 5, 5, 5, 5), "a heartbeat after 5@5");
+        expectAccepted(
+                n1, n1.appendEntries(3, 5, 2, 1, 0, log[2], log[3], log[4]), after(and("3@4, 4@4", "5@5"), "2@1"));
+        expectHeartbeatAccepted(n1, 3, 5, 5, 5, 0);
+        expectHeartbeatAccepted(n1, 3, 5, 5, 5, 5);
         expectApplied(n1, CONSISTENCY, "1@1", "2@1", "3@4", "4@4", "5@5");
         checkLargeTerms(trial.nodeWithScriptedPeers(3));
     }
@@ -109,44 +97,36 @@ final class Lab1PaperReplicationTests {
         expectAccepted(
                 n1,
                 n1.appendEntries(3, large + 1, 2, 300, 2, entry(large + 1, "new")),
-                "3@" + (large + 1) + " after 2@300");
-        expectAccepted(n1, n1.appendEntries(3, large + 1, 3, large + 1, 3), "a heartbeat after 3@" + (large + 1));
+                after("3@" + (large + 1), "2@300"));
+        expectHeartbeatAccepted(n1, 3, large + 1, 3, large + 1, 3);
         expectApplied(n1, CONSISTENCY, "1@300", "2@300", "new");
     }
 
     /** Expects that n1, with three entries of the terms 1, 1 and 2, has rejected a request of the leader of term 5. */
     private static void expectRejected(
             RaftNodeUnderTest n1, AppendEntriesReply reply, long prevLogIndex, long prevLogTerm) {
-        n1.expect(
-                !reply.getSuccess() && reply.getTerm() == 5,
-                Property.LOG_MATCHING,
-                CONSISTENCY,
-                "n1 has acknowledged three entries of the terms 1, 1 and 2. It received an AppendEntries with"
-                        + " prevLogIndex "
-                        + prevLogIndex
-                        + " and prevLogTerm " + prevLogTerm + " from the leader of term 5, and replied "
-                        + reply.getSuccess() + " with term " + reply.getTerm());
-        n1.expect(
-                (reply.getConflictTerm() == 0 || (reply.getConflictTerm() == 2 && prevLogIndex == 3))
-                        && reply.getConflictIndex() >= 0
-                        && reply.getConflictIndex() <= Math.min(prevLogIndex, 4),
-                "A conflict hint consists of the term of the follower's entry at prev_log_index, and the first index"
-                        + " of that term. If there is no such entry, it is term 0 and the first missing index (§5.3).",
-                "n1 has acknowledged three entries of the terms 1, 1 and 2. It rejected an AppendEntries with"
-                        + " prevLogIndex "
-                        + prevLogIndex + " and prevLogTerm " + prevLogTerm + " with conflict_term "
-                        + reply.getConflictTerm() + " and conflict_index " + reply.getConflictIndex());
+        Text replyToMismatch =
+                Text.of("raft-tests.reply-to-mismatch", prevLogIndex, prevLogTerm, reply.getSuccess(), reply.getTerm());
+        n1.require(!reply.getSuccess() && reply.getTerm() == 5, Property.LOG_MATCHING, CONSISTENCY, replyToMismatch);
+        long term = reply.getConflictTerm();
+        long index = reply.getConflictIndex();
+        boolean isCorrect =
+                (term == 0 || (term == 2 && prevLogIndex == 3)) && index >= 0 && index <= Math.min(prevLogIndex, 4);
+        Text hint = Text.of("raft-tests.conflict-hint", prevLogIndex, prevLogTerm, term, index);
+        n1.require(isCorrect, Text.of("raft-tests.must-hint-correctly"), hint);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.3")
     void aConflictingEntryIsDeletedWithAllThatFollowIt(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 1, 1);
-        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 0, entry(2, "2@2")), "2@2 after 1@1");
+        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 0, entry(2, "2@2")), after("2@2", "1@1"));
         expectLastEntry(n1, 2, 2, CONFLICT);
-        expectAccepted(n1, n1.appendEntries(2, 7, 0, 0, 0, RaftNodeUnderTest.log(1, 7, 7, 7)), "1@1, 2@7, 3@7 and 4@7");
-        expectAccepted(n1, n1.appendEntries(3, 8, 2, 7, 0, entry(8, "3@8"), entry(8, "4@8")), "3@8 and 4@8 after 2@7");
-        expectAccepted(n1, n1.appendEntries(3, 8, 4, 8, 4), "a heartbeat after 4@8");
+        expectAccepted(
+                n1, n1.appendEntries(2, 7, 0, 0, 0, RaftNodeUnderTest.log(1, 7, 7, 7)), and("1@1, 2@7, 3@7", "4@7"));
+        expectAccepted(
+                n1, n1.appendEntries(3, 8, 2, 7, 0, entry(8, "3@8"), entry(8, "4@8")), after(and("3@8", "4@8"), "2@7"));
+        expectHeartbeatAccepted(n1, 3, 8, 4, 8, 4);
         expectApplied(n1, CONFLICT, "1@1", "2@7", "3@8", "4@8");
     }
 
@@ -155,16 +135,17 @@ final class Lab1PaperReplicationTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1);
         n1.fillLog(2, 1, 1, 1, 1);
-        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0, log[0], log[1]), "1@1 and 2@1 again");
-        expectAccepted(n1, n1.appendEntries(2, 1, 1, 1, 0), "a late heartbeat after 1@1");
-        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0), "a late heartbeat before the first entry");
-        expectAccepted(n1, n1.appendEntries(2, 1, 2, 1, 0, log[2]), "3@1 again");
+        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0, log[0], log[1]), again(and("1@1", "2@1")));
+        expectAccepted(n1, n1.appendEntries(2, 1, 1, 1, 0), Text.of("raft-tests.late-heartbeat"));
+        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0), Text.of("raft-tests.late-first-heartbeat"));
+        expectAccepted(n1, n1.appendEntries(2, 1, 2, 1, 0, log[2]), again("3@1"));
         expectLastEntry(n1, 4, 1, CONFLICT);
 
-        expectAccepted(n1, n1.appendEntries(2, 9, 2, 1, 0, log[2], log[3], log[4]), "3@1 and 4@1 again, and 5@1");
-        expectAccepted(n1, n1.appendEntries(2, 9, 5, 1, 4), "a heartbeat after 5@1");
-        expectAccepted(n1, n1.appendEntries(2, 9, 2, 1, 3, log[2]), "3@1 again");
-        expectAccepted(n1, n1.appendEntries(2, 9, 4, 1, 5, log[4]), "5@1 again");
+        expectAccepted(
+                n1, n1.appendEntries(2, 9, 2, 1, 0, log[2], log[3], log[4]), Text.of("raft-tests.old-and-new-entries"));
+        expectHeartbeatAccepted(n1, 2, 9, 5, 1, 4);
+        expectAccepted(n1, n1.appendEntries(2, 9, 2, 1, 3, log[2]), again("3@1"));
+        expectAccepted(n1, n1.appendEntries(2, 9, 4, 1, 5, log[4]), again("5@1"));
         expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@1", "5@1");
         expectLastEntry(n1, 5, 1, CONFLICT);
     }
@@ -175,15 +156,15 @@ final class Lab1PaperReplicationTests {
         LogEntry[] log = RaftNodeUnderTest.log(1, 2, 2, 2);
         n1.fillLog(2, 1, 1, 1, 1);
         expectApplied(n1, COMMIT);
-        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 3), "a heartbeat after 1@1");
+        expectHeartbeatAccepted(n1, 3, 2, 1, 1, 3);
         expectApplied(n1, COMMIT, "1@1");
-        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 3, log[1]), "2@2 after 1@1");
+        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 3, log[1]), after("2@2", "1@1"));
         expectApplied(n1, COMMIT, "1@1", "2@2");
-        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 3, log[2], log[3]), "3@2 and 4@2 after 2@2");
+        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 3, log[2], log[3]), after(and("3@2", "4@2"), "2@2"));
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
-        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 2, log[2]), "3@2 again, with a lower leaderCommit");
+        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 2, log[2]), Text.of("raft-tests.lower-leader-commit"));
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
-        expectAccepted(n1, n1.appendEntries(3, 2, 4, 2, 4), "a heartbeat after 4@2");
+        expectHeartbeatAccepted(n1, 3, 2, 4, 2, 4);
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2", "4@2");
     }
 
@@ -200,7 +181,7 @@ final class Lab1PaperReplicationTests {
             expectAccepted(
                     n1,
                     n1.appendEntries(3, 8, matchIndex, Figure7Log.LEADER.term(matchIndex), 11, missing),
-                    "all entries that it lacks");
+                    Text.of("raft-tests.missing-entries"));
             expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@4", "5@4", "6@5", "7@5", "8@6", "9@6", "10@6", "11@8");
             expectLastEntry(n1, 11, 8, CONFLICT);
         }
@@ -217,61 +198,73 @@ final class Lab1PaperReplicationTests {
             matchIndex++;
         }
         for (int index = Figure7Log.LEADER.length(); index >= matchIndex; index--) {
-            boolean accepted = n1.appendEntries(3, 8, index, Figure7Log.LEADER.term(index), 0)
-                    .getSuccess();
-            n1.expect(
+            long term = Figure7Log.LEADER.term(index);
+            boolean accepted = n1.appendEntries(3, 8, index, term, 0).getSuccess();
+            n1.require(
                     accepted == (index == matchIndex),
                     Property.LOG_MATCHING,
                     CONSISTENCY,
-                    "n1, which started with " + initialLog.label() + " of Figure 7, "
-                            + (accepted ? "accepted" : "rejected") + " a heartbeat with prevLogIndex " + index
-                            + " and prevLogTerm "
-                            + Figure7Log.LEADER.term(index));
+                    accepted
+                            ? Text.of("raft-tests.figure7-accepted", initialLog.label(), index, term)
+                            : Text.of("raft-tests.figure7-rejected", initialLog.label(), index, term));
         }
         return matchIndex;
     }
 
     // ---- expectations ---------------------------------------------------------------------------------------------
 
-    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, String description) {
-        n1.expect(
-                reply.getSuccess(),
-                "AppendEntries 2 to 4: accept new entries if the log has the entry before them.",
-                "n1, in term " + reply.getTerm() + ", rejected " + description + NOTATION);
+    /** Whether the vote was granted, as a part of a sentence. */
+    static Text decision(RequestVoteReply reply) {
+        return reply.getVoteGranted() ? Text.of("raft-tests.granted-vote") : Text.of("raft-tests.denied-vote");
+    }
+
+    private static void expectHeartbeatAccepted(
+            RaftNodeUnderTest n1, int leader, long term, long prevIndex, long prevTerm, long commitIndex) {
+        Text heartbeat = Text.of("raft-tests.heartbeat-after-entry", prevIndex, prevTerm);
+        expectAccepted(n1, n1.appendEntries(leader, term, prevIndex, prevTerm, commitIndex), heartbeat);
+    }
+
+    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, Text description) {
+        Text facts = Text.of("raft-tests.rejected-entries", reply.getTerm(), description);
+        n1.require(reply.getSuccess(), Text.of("raft-tests.must-accept-entries"), facts);
+    }
+
+    private static Text and(String entries, String last) {
+        return Text.join("text.join.and", List.of(entries, last));
+    }
+
+    private static Text after(Object entries, String prev) {
+        return Text.of("raft-tests.entries-after", entries, prev);
+    }
+
+    private static Text again(Object entries) {
+        return Text.of("raft-tests.entries-again", entries);
     }
 
     /** Checks that n1 has applied exactly {@code commands}, from index 1 on. */
-    private static void expectApplied(RaftNodeUnderTest n1, String rule, String... commands) {
+    private static void expectApplied(RaftNodeUnderTest n1, Text rule, String... commands) {
         n1.run(SHORT_TIME);
-        n1.expect(
-                n1.lastApplied() <= commands.length,
-                Property.STATE_MACHINE_SAFETY,
-                rule,
-                "n1 applied index " + n1.lastApplied() + ", but could only know that " + commands.length
-                        + " entries are committed");
-        n1.expect(
+        Text appliedTooMany = Text.of("raft-tests.applied-too-many", n1.lastApplied(), commands.length);
+        n1.require(n1.lastApplied() <= commands.length, Property.STATE_MACHINE_SAFETY, rule, appliedTooMany);
+        n1.require(
                 n1.lastApplied() == commands.length,
                 Property.LIVENESS,
-                "All servers 1: apply every committed entry.",
-                "n1 applied only " + n1.lastApplied() + " of " + commands.length + " committed entries");
+                Text.of("raft-tests.must-apply-all"),
+                Text.of("raft-tests.few-applied", n1.lastApplied(), commands.length));
         for (int index = 1; index <= commands.length; index++) {
-            n1.expect(
+            n1.require(
                     n1.appliedCommand(index).equals(commands[index - 1]),
                     Property.STATE_MACHINE_SAFETY,
                     rule,
-                    "n1 applied the command " + n1.appliedCommand(index) + " at index " + index
-                            + ", where the leader has " + commands[index - 1] + NOTATION);
+                    Text.of("raft-tests.applied-wrong-command", n1.appliedCommand(index), index, commands[index - 1]));
         }
     }
 
     /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, String rule) {
-        RequestVoteRequest voteRequest = n1.awaitElection().request();
-        n1.expect(
-                voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
-                Property.LOG_MATCHING,
-                RaftNodeUnderTest.ruleForWrongLastEntry(voteRequest, rule),
-                "The last entry of n1 should be " + index + "@" + term + ", but its next RequestVote names "
-                        + voteRequest.getLastLogIndex() + "@" + voteRequest.getLastLogTerm() + NOTATION);
+    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, Text rule) {
+        RequestVoteRequest vote = n1.awaitElection().request();
+        Text facts = Text.of("raft-tests.wrong-last-entry", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());
+        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
+        n1.require(isCorrect, Property.LOG_MATCHING, RaftNodeUnderTest.ruleForWrongLastEntry(vote, rule), facts);
     }
 }

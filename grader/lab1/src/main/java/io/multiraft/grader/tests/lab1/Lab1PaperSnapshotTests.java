@@ -4,7 +4,6 @@ package io.multiraft.grader.tests.lab1;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
@@ -12,6 +11,7 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
@@ -38,18 +38,12 @@ final class Lab1PaperSnapshotTests {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int RECORDS_PER_CHUNK = 4;
 
-    private static final String SEND_SNAPSHOT =
-            "Log compaction: a leader must send a snapshot to a follower that lacks discarded entries (§7).";
+    private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
     private static final int LARGE_ENTRY_BYTES = 10_000;
 
-    private static final String LAST_INCLUDED =
-            "Log compaction: lastIncludedIndex and lastIncludedTerm stand for the discarded entries, in votes and in"
-                    + " the AppendEntries consistency check (§7).";
-    private static final String CHUNKS =
-            "InstallSnapshot, rules 2 to 5: install a snapshot only when you have all of its chunks, in order (Figure 13).";
-    private static final String INSTALL =
-            "InstallSnapshot, rules 6 to 8: if the log has the last included entry, keep the entries after it; otherwise"
-                    + " discard the whole log. Then replace the state (Figure 13).";
+    private static final Text LAST_INCLUDED = Text.of("raft-tests.must-remember-compacted");
+    private static final Text CHUNKS = Text.of("raft-tests.must-collect-chunks");
+    private static final Text INSTALL = Text.of("raft-tests.must-install-snapshot");
 
     // ---- the node as leader ---------------------------------------------------------------------------------------
 
@@ -62,34 +56,26 @@ final class Lab1PaperSnapshotTests {
         expectOneSnapshot(n1, n3);
         ProposedEntry next = Lab1PaperLeaderTests.propose(n1, "next");
         Lab1PaperLeaderTests.expectCommitted(n1, next, "next", n3);
-        n1.expect(
-                n3.lastIncludedIndex() >= last.index() - 4 && n3.chunks().size() >= 3,
-                SEND_SNAPSHOT,
-                "n1 was told to compact its log at least up to index " + (last.index() - 4)
-                        + " and has a state of 2 MB. It sent n3, whose log was empty, a snapshot up to index "
-                        + n3.lastIncludedIndex() + " in "
-                        + Quantity.of(n3.chunks().size(), "chunk")
-                        + ". The snapshot must cover the compacted entries and have at least 3 chunks");
+        Text facts = Text.of(
+                "raft-tests.small-snapshot",
+                last.index() - 4,
+                n3.lastIncludedIndex(),
+                n3.chunks().size());
+        n1.require(n3.lastIncludedIndex() >= last.index() - 4 && n3.chunks().size() >= 3, SEND_SNAPSHOT, facts);
         for (InstallSnapshotRequest chunk : n3.chunks()) {
-            n1.expect(
-                    chunk.getTerm() == term && chunk.getLeader().equals("n1") && chunk.getLastIncludedTerm() == term,
-                    "InstallSnapshot must contain the leader's term and name, and the term of the last included entry"
-                            + " (Figure 13).",
-                    "n1, the leader of term " + term + ", sent n3 a chunk with leader \"" + chunk.getLeader()
-                            + "\", term "
-                            + chunk.getTerm() + " and last_included_term " + chunk.getLastIncludedTerm());
+            long lastTerm = chunk.getLastIncludedTerm();
+            Text fields = Text.of("raft-tests.wrong-chunk-fields", term, chunk.getLeader(), chunk.getTerm(), lastTerm);
+            boolean isCorrect = chunk.getTerm() == term && chunk.getLeader().equals("n1") && lastTerm == term;
+            n1.require(isCorrect, Text.of("raft-tests.must-label-chunks"), fields);
         }
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
-        expectSnapshotsClosed(n1, "n3 had installed its snapshot");
+        expectSnapshotsClosed(n1, Text.of("raft-tests.snapshot-installed"));
     }
 
-    private static void expectSnapshotsClosed(RaftNodeUnderTest n1, String event) {
+    private static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event) {
         n1.run(Duration.ofSeconds(1));
-        n1.expect(
-                n1.openSnapshots() == 0,
-                Property.SIZE_BUDGET,
-                "An open snapshot uses resources: close it when the follower has installed it or no longer needs it.",
-                "One second after " + event + ", n1 still has open snapshots: " + n1.openSnapshots());
+        Text facts = Text.of("raft-tests.snapshots-open", event, n1.openSnapshots());
+        n1.require(n1.openSnapshots() == 0, Property.SIZE_BUDGET, Text.of("raft-tests.must-close-snapshots"), facts);
     }
 
     /**
@@ -97,21 +83,21 @@ final class Lab1PaperSnapshotTests {
      */
     private static void expectOneSnapshot(RaftNodeUnderTest n1, ScriptedFollower n3) {
         n3.acceptOnly(any -> false);
-        n1.expect(
+        n1.require(
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
-                "n1 did not send a complete snapshot to n3, whose log is empty, in the last " + TIMEOUT.toSeconds()
-                        + " s");
+                n3.chunks().isEmpty()
+                        ? Text.of("raft-tests.no-snapshot", TIMEOUT.toSeconds())
+                        : Text.of("raft-tests.no-complete-snapshot", TIMEOUT.toSeconds()));
         int chunksBefore = n3.chunks().size();
         ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(2), n3);
         n3.acceptOnly(any -> true);
-        n1.expect(
+        n1.require(
                 n3.chunks().size() <= chunksBefore + 3,
                 Property.RPC_BUDGET,
-                "Log compaction: once a follower has installed a snapshot, continue with AppendEntries (§7).",
-                "n1 sent n3 " + (n3.chunks().size() - chunksBefore)
-                        + " more chunks after n3 had installed the snapshot");
+                Text.of("raft-tests.must-continue-with-entries"),
+                Text.of("raft-tests.chunks-after-done", n3.chunks().size() - chunksBefore));
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.9")
@@ -122,23 +108,21 @@ final class Lab1PaperSnapshotTests {
         awaitChunk(n1, 0);
         InstallSnapshotRequest secondAttempt = awaitChunk(n1, 0).request();
         Incoming<InstallSnapshotRequest> thirdAttempt = awaitChunk(n1, 0);
-        n1.expect(
+        Text wrongFirstChunk = Text.of(
+                "raft-tests.wrong-first-chunk", thirdAttempt.request().getRecordsCount(), secondAttempt.getDone());
+        n1.require(
                 thirdAttempt.request().getRecordsCount() > 0 && !secondAttempt.getDone(),
                 SEND_SNAPSHOT,
-                "n1 has a state of 2 MB. Its first chunk to n3 has "
-                        + thirdAttempt.request().getRecordsCount() + " records, and done is "
-                        + secondAttempt.getDone() + ". This chunk must contain records and must not be the last");
+                wrongFirstChunk);
         long nextOffset = thirdAttempt.request().getRecordsCount();
         requestOffset(n1, thirdAttempt, nextOffset);
         awaitChunk(n1, nextOffset); // this chunk is lost, too
-        Incoming<InstallSnapshotRequest> repeated = awaitChunk(n1, any -> true, "chunk");
-        n1.expect(
-                repeated.request().getOffset() >= nextOffset,
-                SEND_SNAPSHOT,
-                "n3 had received the first " + nextOffset
-                        + " records. The next chunk was lost, but instead of sending it"
-                        + " again, n1 sent a chunk with offset "
-                        + repeated.request().getOffset());
+        Incoming<InstallSnapshotRequest> repeated = awaitChunk(n1, any -> true, Text.of("raft-tests.a-chunk"));
+        Text earlierChunkResent = Text.of(
+                "raft-tests.earlier-chunk-resent",
+                nextOffset,
+                repeated.request().getOffset());
+        n1.require(repeated.request().getOffset() >= nextOffset, SEND_SNAPSHOT, earlierChunkResent);
         requestOffset(n1, repeated, 0);
         Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, 0);
         if (!repeated.request().getDone()) {
@@ -174,11 +158,11 @@ final class Lab1PaperSnapshotTests {
      * with a prevLogIndex above 0.
      */
     private static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset) {
-        return awaitChunk(n1, next -> next == offset, "chunk with offset " + offset);
+        return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset));
     }
 
     private static Incoming<InstallSnapshotRequest> awaitChunk(
-            RaftNodeUnderTest n1, LongPredicate isExpected, String description) {
+            RaftNodeUnderTest n1, LongPredicate isExpected, Text description) {
         Duration end = n1.now().plusSeconds(2);
         while (n1.now().compareTo(end) < 0) {
             n1.run(Duration.ofMillis(1));
@@ -190,10 +174,7 @@ final class Lab1PaperSnapshotTests {
             }
         }
         throw new Violation(
-                Property.LIVENESS,
-                "n3, whose log is empty, needs a " + description + ", but n1 sent none in the last 2 s."
-                        + " A leader must continue at the next_offset of the last reply, and send a chunk again if it gets no reply. "
-                        + SEND_SNAPSHOT);
+                Property.LIVENESS, Text.sentences(Text.of("raft-tests.chunk-not-sent", description), SEND_SNAPSHOT));
     }
 
     /** n3 replies to a chunk, and asks for the chunk at {@code nextOffset}. */
@@ -207,13 +188,12 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectStateAfter(RaftNodeUnderTest n1, List<SnapshotRecord> records, long index) {
-        n1.expect(
+        n1.require(
                 !records.isEmpty()
                         && Keys.toLong(records.get(records.size() - 1).getValue(), 0) == index,
                 Property.STATE_MACHINE_SAFETY,
-                "A snapshot must contain the state of the state machine directly after the last included entry (§7).",
-                "n1 sent a snapshot with last_included_index " + index + ", but its " + records.size()
-                        + " records are not the state after this entry");
+                Text.of("raft-tests.must-send-state"),
+                Text.of("raft-tests.wrong-snapshot-records", index, records.size()));
     }
 
     // ---- the log after a snapshot -----------------------------------------------------------------------------------
@@ -223,28 +203,28 @@ final class Lab1PaperSnapshotTests {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         LogEntry[] log = logWithLargeFirstEntry(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
         n1.fillLog(2, Arrays.copyOf(log, 6));
-        expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 5), "a heartbeat after index 6");
+        expectHeartbeatAccepted(n1, 1, 6, 5);
         expectLastApplied(n1, 5);
         expectFirstEntryRemoved(n1);
         expectAccepted(
-                n1, n1.appendEntries(2, 1, 4, 1, 5, log[4], log[5]), "entries directly after the compacted part");
-        expectAccepted(n1, n1.appendEntries(2, 1, 4, 1, 5), "a heartbeat directly after the compacted part");
+                n1, n1.appendEntries(2, 1, 4, 1, 5, log[4], log[5]), Text.of("raft-tests.entries-after-compacted"));
+        expectAccepted(n1, n1.appendEntries(2, 1, 4, 1, 5), Text.of("raft-tests.heartbeat-after-compacted"));
         n1.appendEntries(2, 1, 0, 0, 5, log[0], log[1]);
         AppendEntriesReply overlap = n1.appendEntries(2, 1, 2, 1, 5, log[2], log[3], log[4], log[5], log[6]);
         if (!overlap.getSuccess()) {
-            expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 5, log[6]), "the entry at index 7");
+            expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 5, log[6]), Text.of("raft-tests.entry-at", 7));
         }
-        expectAccepted(n1, n1.appendEntries(2, 1, 7, 1, 7), "a heartbeat after index 7");
+        expectHeartbeatAccepted(n1, 1, 7, 7);
         expectLastApplied(n1, 7);
-        expectAccepted(n1, n1.appendEntries(2, 1, 7, 1, 8, log[7]), "the entry at index 8");
+        expectAccepted(n1, n1.appendEntries(2, 1, 7, 1, 8, log[7]), Text.of("raft-tests.entry-at", 8));
         expectLastApplied(n1, 8);
         expectAccepted(
-                n1,
-                n1.appendEntries(2, 1, 8, 1, 8, log[8], log[9]),
-                "entries after a log that is completely compacted");
+                n1, n1.appendEntries(2, 1, 8, 1, 8, log[8], log[9]), Text.of("raft-tests.entries-after-empty-log"));
         n1.appendEntries(3, 2, 7, 1, 8, log[7], log[8], entry(2, "10@2"));
         expectAccepted(
-                n1, n1.appendEntries(3, 2, 8, 1, 8, log[8], entry(2, "10@2")), "a new entry from n3 at index 10");
+                n1,
+                n1.appendEntries(3, 2, 8, 1, 8, log[8], entry(2, "10@2")),
+                Text.of("raft-tests.entry-of-new-leader"));
         expectLastEntry(n1, 10, 2, LAST_INCLUDED);
     }
 
@@ -252,7 +232,7 @@ final class Lab1PaperSnapshotTests {
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
         n1.fillLog(2, logWithLargeFirstEntry(1, 1, 2, 2));
-        expectAccepted(n1, n1.appendEntries(2, 2, 4, 2, 4), "a heartbeat after index 4");
+        expectHeartbeatAccepted(n1, 2, 4, 4);
         expectLastApplied(n1, 4);
         expectFirstEntryRemoved(n1);
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 10);
@@ -262,7 +242,7 @@ final class Lab1PaperSnapshotTests {
         expectLastEntry(n1, 4, 2, LAST_INCLUDED);
         n1.restart();
         expectAccepted(
-                n1, n1.appendEntries(3, 30, 4, 2, 5, entry(30, "5@30")), "an entry directly after the compacted part");
+                n1, n1.appendEntries(3, 30, 4, 2, 5, entry(30, "5@30")), Text.of("raft-tests.entry-after-compacted"));
         expectLastApplied(n1, 5);
         expectLastEntry(n1, 5, 30, LAST_INCLUDED);
     }
@@ -275,12 +255,11 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectFirstEntryRemoved(RaftNodeUnderTest n1) {
-        n1.expect(
+        n1.require(
                 n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
                 Property.SIZE_BUDGET,
-                "compact(index) must remove all entries up to and including index, also from the disk.",
-                "n1, a follower, was told to compact its log up to index 4. Only the entry at index 1 is large, but n1"
-                        + " still stores " + n1.raftStateBytes() + " bytes of term, vote and log");
+                Text.of("raft-tests.must-compact"),
+                Text.of("raft-tests.large-entry-kept", n1.raftStateBytes()));
     }
 
     private static void expectVotesOfNodeWhoseLogEndsAtIndex4(RaftNodeUnderTest n1, long firstTerm) {
@@ -294,13 +273,10 @@ final class Lab1PaperSnapshotTests {
     private static void expectVote(
             RaftNodeUnderTest n1, long term, long lastLogIndex, long lastLogTerm, boolean granted) {
         RequestVoteReply reply = n1.requestVote(3, term, lastLogIndex, lastLogTerm);
-        n1.expect(
-                reply.getVoteGranted() == granted,
-                granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS,
-                LAST_INCLUDED,
-                "n1, which had acknowledged entries up to index 4 with term 2 and was told to compact them, "
-                        + (granted ? "denied" : "granted") + " its vote in term " + term
-                        + " to n3, whose last entry is at index " + lastLogIndex + " with term " + lastLogTerm);
+        Text decision = Lab1PaperReplicationTests.decision(reply);
+        Text facts = Text.of("raft-tests.vote-after-compaction", decision, term, lastLogIndex, lastLogTerm);
+        Property property = granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS;
+        n1.require(reply.getVoteGranted() == granted, property, LAST_INCLUDED, facts);
     }
 
     // ---- the node as follower -------------------------------------------------------------------------------------
@@ -310,40 +286,32 @@ final class Lab1PaperSnapshotTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1);
         n1.fillLog(2, 1, 1, 1, 1, 1, 1);
-        expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 4), "a heartbeat after index 6");
+        expectHeartbeatAccepted(n1, 1, 6, 4);
         expectLastApplied(n1, 4);
         for (int index = 3; index <= 4; index++) {
             InstallSnapshotReply reply = n1.installSnapshot(
                     2, ScriptedSnapshot.afterEntry(log, index).singleChunk("n2", 1));
-            n1.expect(
-                    reply.getDone(),
-                    Property.LIVENESS,
-                    "If the state already covers a snapshot, reply with done, so that the leader continues with"
-                            + " AppendEntries.",
-                    "n1, which has applied index 4, did not reply with done to a snapshot up to index " + index);
+            Text oldSnapshotNotDone = Text.of("raft-tests.old-snapshot-not-done", index);
+            n1.require(reply.getDone(), Property.LIVENESS, Text.of("raft-tests.must-reply-done"), oldSnapshotNotDone);
             expectLastApplied(n1, 4);
-            expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 4), "a heartbeat after index 6");
+            expectHeartbeatAccepted(n1, 1, 6, 4);
         }
         n1.appendEntries(3, 5, 6, 1, 4);
         InstallSnapshotReply replyToOlderTerm =
                 n1.installSnapshot(2, ScriptedSnapshot.afterEntry(log, 6).singleChunk("n2", 1));
-        n1.expect(
+        n1.require(
                 !replyToOlderTerm.getDone() && replyToOlderTerm.getTerm() == 5,
-                "InstallSnapshot 1: reply with the current term, and ignore the snapshot, if the leader's term is"
-                        + " older.",
-                "n1 had seen term 5, received a snapshot from n2, the leader of term 1, and replied with done = "
-                        + replyToOlderTerm.getDone() + " and term " + replyToOlderTerm.getTerm());
+                Text.of("raft-tests.must-reject-older-snapshot"),
+                Text.of("raft-tests.reply-to-older-snapshot", replyToOlderTerm.getDone(), replyToOlderTerm.getTerm()));
         expectLastApplied(n1, 4);
         InstallSnapshotReply replyToHigherTerm =
                 n1.installSnapshot(3, ScriptedSnapshot.afterEntry(log, 3).singleChunk("n3", 8));
-        n1.expect(
+        n1.require(
                 replyToHigherTerm.getTerm() == 8 && n1.requestVote(2, 7, 9, 6).getTerm() == 8,
-                "All servers 2: adopt any higher term seen in a request or reply (§5.1).",
-                "n1 received a snapshot from the leader of term 8, and replied with term " + replyToHigherTerm.getTerm()
-                        + (replyToHigherTerm.getTerm() == 8
-                                ? ". But its reply to the next request, a RequestVote of"
-                                        + " term 7, did not have term 8"
-                                : ""));
+                Text.of("raft-tests.must-adopt-term"),
+                replyToHigherTerm.getTerm() == 8
+                        ? Text.of("raft-tests.term-of-snapshot-forgotten")
+                        : Text.of("raft-tests.term-of-snapshot-ignored", replyToHigherTerm.getTerm()));
         expectLastEntry(n1, 6, 1, INSTALL);
         checkChunksResetElectionTimer(trial.nodeWithScriptedPeers(3));
     }
@@ -354,23 +322,19 @@ final class Lab1PaperSnapshotTests {
             n1.installSnapshot(2, state.chunk("n2", 1, 0, RECORDS_PER_CHUNK));
             n1.run(Duration.ofMillis(150));
         }
-        n1.expect(
+        n1.require(
                 n1.pollVoteRequest(3, 0).isEmpty(),
                 Property.LIVENESS,
-                "Followers 2: start no election while the current leader sends valid requests, also InstallSnapshot"
-                        + " (§5.2).",
-                "n1 started an election, although n2, the current leader, sent a snapshot chunk every 150 ms");
+                Text.of("raft-tests.must-reset-timer-for-chunks"),
+                Text.of("raft-tests.election-despite-chunks"));
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.7")
     void aSnapshotKeepsTheEntriesAfterAMatchingEntry(RaftTrial trial) {
         RaftNodeUnderTest nodeWithMatchingLog = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1);
-        nodeWithMatchingLog.expect(
-                nodeWithMatchingLog.appendEntries(3, 3, 6, 1, 4).getSuccess(),
-                Property.DURABILITY,
-                INSTALL,
-                "n1 had acknowledged entries up to index 6, and installed a snapshot whose last entry was its own"
-                        + " entry at index 4. Now it rejects a heartbeat after index 6");
+        Text facts = Text.of("raft-tests.entries-after-snapshot-lost");
+        nodeWithMatchingLog.require(
+                nodeWithMatchingLog.appendEntries(3, 3, 6, 1, 4).getSuccess(), Property.DURABILITY, INSTALL, facts);
         expectLastEntryAcrossRestart(nodeWithMatchingLog, 6, 1);
 
         RaftNodeUnderTest nodeWithConflictingLog = nodeWithInstalledSnapshot(trial, 1, 1, 3, 3);
@@ -378,7 +342,7 @@ final class Lab1PaperSnapshotTests {
         expectAccepted(
                 nodeWithConflictingLog,
                 nodeWithConflictingLog.appendEntries(2, 50, 4, 3, 5, entry(50, "5@50")),
-                "an entry directly after the snapshot");
+                Text.of("raft-tests.entry-after-snapshot"));
         expectLastApplied(nodeWithConflictingLog, 5);
         expectLastEntryAcrossRestart(nodeWithConflictingLog, 5, 50);
 
@@ -397,11 +361,8 @@ final class Lab1PaperSnapshotTests {
                 3,
                 ScriptedSnapshot.afterEntry(RaftNodeUnderTest.log(terms), terms.length)
                         .singleChunk("n3", 3));
-        n1.expect(
-                reply.getDone(),
-                Property.LIVENESS,
-                INSTALL,
-                "n1 did not reply with done to a complete snapshot up to index " + terms.length);
+        Text facts = Text.of("raft-tests.complete-snapshot-not-done", terms.length);
+        n1.require(reply.getDone(), Property.LIVENESS, INSTALL, facts);
         expectLastApplied(n1, terms.length);
         return n1;
     }
@@ -409,7 +370,7 @@ final class Lab1PaperSnapshotTests {
     private static void expectLastEntryAcrossRestart(RaftNodeUnderTest n1, long index, long term) {
         expectLastEntry(n1, index, term, INSTALL);
         n1.restart();
-        expectLastEntry(n1, index, term, "This was after a restart. " + INSTALL);
+        expectLastEntry(n1, index, term, Text.sentences(Text.of("raft-tests.after-restart"), INSTALL));
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
@@ -436,43 +397,36 @@ final class Lab1PaperSnapshotTests {
         for (int chunk = 0; !reply.getDone() && chunk < 10; chunk++) {
             reply = n1.installSnapshot(3, newer.chunk("n3", 2, (int) reply.getNextOffset(), RECORDS_PER_CHUNK));
         }
-        n1.expect(
-                reply.getDone(),
-                Property.LIVENESS,
-                CHUNKS,
-                "n1 received the chunk that it had asked for 10 times in a row, but did not reply with done");
+        n1.require(reply.getDone(), Property.LIVENESS, CHUNKS, Text.of("raft-tests.never-done"));
         expectLastApplied(n1, 11);
 
         long term = n1.becomeLeader(2);
         n1.receiveReply(
                 awaitChunk(n1, 0),
                 InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
-        expectSnapshotsClosed(n1, "it had received a reply of a higher term to a snapshot chunk");
+        expectSnapshotsClosed(n1, Text.of("raft-tests.higher-reply-to-chunk"));
         n1.becomeLeader(2); // it stepped down because of the higher term in the reply
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
-        n1.expect(
+        n1.require(
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
-                "n1, whose log starts after a snapshot, sent no complete snapshot to n3, whose log is empty");
-        n1.expect(
-                n3.records().equals(newer.records()),
-                Property.STATE_MACHINE_SAFETY,
-                CHUNKS,
-                "n1 received some chunks of one snapshot, and then the chunks that it asked for of a newer one with "
-                        + newer.records().size() + " records. As leader, it sent n3 "
-                        + describeDifference(newer.records(), n3.records()));
+                Text.of("raft-tests.no-snapshot-after-install"));
+        Text mixedSnapshot = Text.of(
+                "raft-tests.mixed-snapshot", newer.records().size(), describeDifference(newer.records(), n3.records()));
+        n1.require(n3.records().equals(newer.records()), Property.STATE_MACHINE_SAFETY, CHUNKS, mixedSnapshot);
         expectNextOffset(n1, replyToEarlyChunk, 0);
     }
 
-    private static String describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {
+    private static Text describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {
         List<SnapshotRecord> unexpected = new ArrayList<>(actual);
         unexpected.removeAll(expected);
-        String difference = unexpected.isEmpty()
-                ? ", in which records are missing, repeated or out of order"
-                : ", among them one that the newer snapshot does not have: "
-                        + unexpected.get(0).getKey().toStringUtf8();
-        return "a snapshot with " + actual.size() + " records" + difference;
+        return unexpected.isEmpty()
+                ? Text.of("raft-tests.records-missing", actual.size())
+                : Text.of(
+                        "raft-tests.foreign-record",
+                        actual.size(),
+                        unexpected.get(0).getKey().toStringUtf8());
     }
 
     private static void expectIncomplete(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset) {
@@ -481,20 +435,18 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectNotInstalled(RaftNodeUnderTest n1, InstallSnapshotReply reply) {
-        n1.expect(
+        n1.require(
                 !reply.getDone() && n1.lastApplied() == 0,
                 Property.STATE_MACHINE_SAFETY,
                 CHUNKS,
-                (reply.getDone() ? "n1 replied with done" : "n1 applied index " + n1.lastApplied())
-                        + " before it had received all chunks of the snapshot");
+                reply.getDone()
+                        ? Text.of("raft-tests.done-too-early")
+                        : Text.of("raft-tests.installed-too-early", n1.lastApplied()));
     }
 
     private static void expectNextOffset(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset) {
-        n1.expect(
-                reply.getNextOffset() == nextOffset || reply.getNextOffset() == 0,
-                CHUNKS,
-                "n1 needs the chunk at offset " + nextOffset + " of a snapshot next, but asks for the chunk at offset "
-                        + reply.getNextOffset());
+        Text facts = Text.of("raft-tests.wrong-next-offset", nextOffset, reply.getNextOffset());
+        n1.require(reply.getNextOffset() == nextOffset || reply.getNextOffset() == 0, CHUNKS, facts);
     }
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
@@ -507,33 +459,40 @@ final class Lab1PaperSnapshotTests {
         return n1;
     }
 
-    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, String description) {
-        n1.expect(reply.getSuccess(), LAST_INCLUDED, "n1, in term " + reply.getTerm() + ", rejected " + description);
+    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, Text description) {
+        Text facts = Text.of("raft-tests.rejected-request", reply.getTerm(), description);
+        n1.require(reply.getSuccess(), LAST_INCLUDED, facts);
+    }
+
+    private static void expectHeartbeatAccepted(RaftNodeUnderTest n1, long term, long prevIndex, long commitIndex) {
+        Text heartbeat = Text.of("raft-tests.heartbeat-after-index", prevIndex);
+        expectAccepted(n1, n1.appendEntries(2, term, prevIndex, term, commitIndex), heartbeat);
     }
 
     private static void expectLastApplied(RaftNodeUnderTest n1, long index) {
         n1.run(SHORT_TIME);
-        n1.expect(
+        n1.require(
                 n1.lastApplied() <= index,
                 Property.STATE_MACHINE_SAFETY,
-                "All servers 1: apply an entry only when it is committed.",
-                "n1 applied index " + n1.lastApplied() + ", but only index " + index + " is committed");
-        n1.expect(
+                Text.of("raft-tests.must-apply-only-committed"),
+                Text.of("raft-tests.applied-beyond-commit", n1.lastApplied(), index));
+        n1.require(
                 n1.lastApplied() == index,
                 Property.LIVENESS,
-                "All servers 1: apply every committed entry. Installing a snapshot applies all entries that it covers.",
-                "n1 has applied index " + n1.lastApplied() + ", but index " + index + " is committed");
+                Text.of("raft-tests.must-apply-snapshot"),
+                Text.of("raft-tests.applied-below-commit", n1.lastApplied(), index));
     }
 
     /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, String rule) {
-        RequestVoteRequest voteRequest = n1.awaitElection().request();
-        n1.expect(
-                voteRequest.getLastLogIndex() == index && voteRequest.getLastLogTerm() == term,
-                Property.LOG_MATCHING,
-                RaftNodeUnderTest.ruleForWrongLastEntry(voteRequest, rule),
-                "The last entry of n1 should be at index " + index + " with term " + term
-                        + ", but its next RequestVote names index " + voteRequest.getLastLogIndex() + " with term "
-                        + voteRequest.getLastLogTerm());
+    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, Text rule) {
+        RequestVoteRequest vote = n1.awaitElection().request();
+        Text facts = Text.of(
+                "raft-tests.wrong-last-entry-after-compaction",
+                index,
+                term,
+                vote.getLastLogIndex(),
+                vote.getLastLogTerm());
+        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
+        n1.require(isCorrect, Property.LOG_MATCHING, RaftNodeUnderTest.ruleForWrongLastEntry(vote, rule), facts);
     }
 }

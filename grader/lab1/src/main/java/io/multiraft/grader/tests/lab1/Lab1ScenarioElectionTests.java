@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
@@ -17,7 +18,7 @@ final class Lab1ScenarioElectionTests {
         for (int size : new int[] {2, 3, 4, 5, 7}) {
             RaftCluster cluster = trial.cluster(size);
             cluster.awaitLeader();
-            cluster.expectStableLeader(OBSERVATION_TIME, "there are no faults in this group of " + size);
+            cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.no-faults", size));
         }
     }
 
@@ -26,27 +27,21 @@ final class Lab1ScenarioElectionTests {
         RaftCluster cluster = trial.cluster(3);
         cluster.await(Duration.ofSeconds(10), () -> cluster.leadersElected() > 0);
         long requestsUntilElection = cluster.requestsSent();
-        cluster.expect(
+        cluster.require(
                 requestsUntilElection >= 1 && requestsUntilElection <= 30,
                 Property.RPC_BUDGET,
-                "3 servers must send 1 to 30 requests until the first leader is elected, but they sent "
-                        + requestsUntilElection
-                        + (cluster.leadersElected() == 0 ? " in the first 10 s, and no leader sent a heartbeat" : ""));
+                cluster.leadersElected() == 0
+                        ? Text.of("raft-tests.requests-without-leader", requestsUntilElection)
+                        : Text.of("raft-tests.election-too-costly", requestsUntilElection));
 
         cluster.awaitLeader();
         long before = cluster.requestsSent();
         cluster.run(Duration.ofSeconds(5));
         long requestsWhileIdle = cluster.requestsSent() - before;
-        cluster.expect(
-                requestsWhileIdle <= 5 * 60,
-                Property.RPC_BUDGET,
-                "An idle leader of 3 servers may send at most 60 requests per second, but " + requestsWhileIdle
-                        + " requests were sent in 5 s");
-        cluster.expect(
-                requestsWhileIdle >= 5 * 10,
-                Property.LIVENESS,
-                "A leader must send at least 5 heartbeats per second to each of its 2 followers, but only "
-                        + requestsWhileIdle + " requests were sent in 5 s");
+        Text idleRequests = Text.of("raft-tests.idle-requests", requestsWhileIdle);
+        cluster.require(requestsWhileIdle <= 5 * 60, Property.RPC_BUDGET, idleRequests);
+        Text fewHeartbeats = Text.of("raft-tests.few-heartbeats", requestsWhileIdle);
+        cluster.require(requestsWhileIdle >= 5 * 10, Property.LIVENESS, fewHeartbeats);
     }
 
     @Graded(step = "1A", points = 1, runs = 10)
@@ -56,17 +51,17 @@ final class Lab1ScenarioElectionTests {
             int oldLeader = cluster.awaitLeader();
             long oldTerm = cluster.termLedBy(oldLeader);
             cluster.isolate(oldLeader);
-            int newLeader = cluster.awaitLeader();
-            cluster.expect(
-                    cluster.termLedBy(newLeader) > oldTerm,
-                    Property.ELECTION_SAFETY,
-                    "n" + newLeader + " must be the leader of a higher term than " + oldTerm + ", the term of"
-                            + " n" + oldLeader
-                            + ", but its term is " + cluster.termLedBy(newLeader));
+            expectSuccessor(cluster, oldLeader, oldTerm);
             cluster.rejoin(oldLeader);
-            cluster.expectStableLeader(
-                    OBSERVATION_TIME, "n" + oldLeader + " is no longer isolated and there are no other faults");
+            cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.no-longer-isolated", "n" + oldLeader));
         }
+    }
+
+    private static void expectSuccessor(RaftCluster cluster, int oldLeader, long oldTerm) {
+        int leader = cluster.awaitLeader();
+        long term = cluster.termLedBy(leader);
+        Text facts = Text.of("raft-tests.successor-in-old-term", "n" + leader, oldTerm, "n" + oldLeader, term);
+        cluster.require(term > oldTerm, Property.ELECTION_SAFETY, facts);
     }
 
     @Graded(step = "1A", points = 1, rules = "1A.2", runs = 10)
@@ -79,18 +74,12 @@ final class Lab1ScenarioElectionTests {
 
             IntStream.iterate(leader, cluster::nodeAfter).limit(size - size / 2).forEach(cluster::isolate);
             cluster.run(OBSERVATION_TIME);
-            cluster.expect(
-                    cluster.highestTerm() > term,
-                    Property.LIVENESS,
-                    "Servers that do not hear from a leader must start elections, but no server sent a RequestVote"
-                            + " of a higher term than " + term + " in the last " + OBSERVATION_TIME.toSeconds() + " s");
-            cluster.expect(
-                    cluster.leadersElected() == leaders,
-                    Property.ELECTION_SAFETY,
-                    "No leader may be elected while fewer than " + (size / 2 + 1) + " of " + size
-                            + " servers can reach each other, but term " + cluster.leaderTerm() + " has a leader");
+            Text noElection = Text.of("raft-tests.no-election", term, OBSERVATION_TIME.toSeconds());
+            cluster.require(cluster.highestTerm() > term, Property.LIVENESS, noElection);
+            Text leaderOfMinority = Text.of("raft-tests.leader-of-minority", size / 2 + 1, size, cluster.leaderTerm());
+            cluster.require(cluster.leadersElected() == leaders, Property.ELECTION_SAFETY, leaderOfMinority);
             cluster.healNetwork();
-            cluster.expectStableLeader(OBSERVATION_TIME, "all " + size + " servers can reach each other again");
+            cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.all-reachable", size));
         }
     }
 
@@ -103,15 +92,10 @@ final class Lab1ScenarioElectionTests {
             int second = cluster.others(leader)[cluster.random().nextInt(6)];
             int third = cluster.others(leader, second)[cluster.random().nextInt(5)];
             cluster.isolate(leader, second, third);
-            int newLeader = cluster.awaitLeader();
-            cluster.expect(
-                    cluster.termLedBy(newLeader) > term,
-                    Property.ELECTION_SAFETY,
-                    "n" + newLeader + " must be the leader of a higher term than " + term + ", the term of n" + leader
-                            + ", but its term is " + cluster.termLedBy(newLeader));
+            expectSuccessor(cluster, leader, term);
             cluster.rejoin(leader, second, third);
         }
-        cluster.expectStableLeader(OBSERVATION_TIME, "all 7 servers can reach each other again");
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.all-reachable", 7));
     }
 
     @Graded(step = "1A", points = 1, runs = 10)
@@ -121,17 +105,12 @@ final class Lab1ScenarioElectionTests {
         long term = cluster.termLedBy(oldLeader);
         cluster.dropMessagesFrom(oldLeader);
         cluster.await(OBSERVATION_TIME, () -> cluster.leaderTerm() > term);
-        cluster.expect(
-                cluster.leaderTerm() > term,
-                Property.LIVENESS,
-                "The servers must elect a new leader, because for the last " + OBSERVATION_TIME.toSeconds()
-                        + " s all messages of n" + oldLeader + ", the leader of term " + term
-                        + ", were lost, but no server has sent a heartbeat of a higher term");
-        cluster.expectStableLeader(
-                OBSERVATION_TIME,
-                "n" + oldLeader + " can receive heartbeats of the new leader and must not start an election");
+        Text facts =
+                Text.of("raft-tests.mute-leader-not-replaced", OBSERVATION_TIME.toSeconds(), "n" + oldLeader, term);
+        cluster.require(cluster.leaderTerm() > term, Property.LIVENESS, facts);
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.can-hear-new-leader", "n" + oldLeader));
         cluster.healNetwork();
-        cluster.expectStableLeader(OBSERVATION_TIME, "the messages of n" + oldLeader + " arrive again");
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.messages-arrive-again", "n" + oldLeader));
     }
 
     @Graded(step = "1A", points = 1, runs = 10)
@@ -141,20 +120,15 @@ final class Lab1ScenarioElectionTests {
         cluster.dropMessagesTo(leader);
         cluster.run(OBSERVATION_TIME);
         cluster.healNetwork();
-        cluster.expectStableLeader(OBSERVATION_TIME, "n" + leader + " receives messages again");
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.receives-again", "n" + leader));
 
         int follower = cluster.nodeAfter(cluster.awaitLeader());
         long term = cluster.highestTerm();
         cluster.dropMessagesTo(follower);
         cluster.run(OBSERVATION_TIME);
-        cluster.expect(
-                cluster.highestTerm() > term,
-                Property.LIVENESS,
-                "n" + follower
-                        + ", which does not hear from a leader, must start an election, but no server sent a"
-                        + " RequestVote of a higher term than " + term + " in the last "
-                        + OBSERVATION_TIME.toSeconds() + " s");
+        Text facts = Text.of("raft-tests.deaf-follower-waits", "n" + follower, term, OBSERVATION_TIME.toSeconds());
+        cluster.require(cluster.highestTerm() > term, Property.LIVENESS, facts);
         cluster.healNetwork();
-        cluster.expectStableLeader(OBSERVATION_TIME, "n" + follower + " receives messages again");
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.receives-again", "n" + follower));
     }
 }

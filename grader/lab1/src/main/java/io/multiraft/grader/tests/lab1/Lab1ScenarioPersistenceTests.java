@@ -2,11 +2,11 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -46,11 +46,7 @@ final class Lab1ScenarioPersistenceTests {
     }
 
     private static long expectHigherIndex(long previous, long index, RaftCluster cluster) {
-        cluster.expect(
-                index > previous,
-                Property.DURABILITY,
-                "A new command must get a higher index than the committed index " + previous
-                        + ", also after a restart, but it got index " + index);
+        cluster.require(index > previous, Property.DURABILITY, Text.of("raft-tests.index-reused", previous, index));
         return index;
     }
 
@@ -102,13 +98,9 @@ final class Lab1ScenarioPersistenceTests {
         long term = cluster.leaderTerm();
         cluster.crash(follower);
         cluster.restart(follower);
-        cluster.expectStableLeader(
-                Duration.ofSeconds(2), "only the follower n" + follower + " has restarted, and immediately");
-        cluster.expect(
-                cluster.leaderTerm() == term,
-                Property.LIVENESS,
-                "The leader of term " + term + " must remain leader while a follower restarts, but term "
-                        + cluster.leaderTerm() + " has a leader now");
+        cluster.expectStableLeader(Duration.ofSeconds(2), Text.of("raft-tests.follower-restarted", "n" + follower));
+        Text facts = Text.of("raft-tests.restart-deposes-leader", term, cluster.leaderTerm());
+        cluster.require(cluster.leaderTerm() == term, Property.LIVENESS, facts);
 
         for (int round = 0; round < 10; round++) {
             long previousTerm = cluster.leaderTerm();
@@ -152,11 +144,7 @@ final class Lab1ScenarioPersistenceTests {
             cluster.proposeToAll();
             last = expectHigherIndex(last, cluster.commit(1).onServers(1), cluster);
         }
-        cluster.expect(
-                last >= first + 49,
-                Property.LIVENESS,
-                "50 successive commands must get at least 50 indices, but they got the indices " + first + " to "
-                        + last);
+        cluster.require(last >= first + 49, Property.LIVENESS, Text.of("raft-tests.few-indices", first, last));
         cluster.healNetwork();
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
@@ -235,13 +223,8 @@ final class Lab1ScenarioPersistenceTests {
     private static void expectProgress(RaftCluster cluster, int minLeaders, int minCommitIndex) {
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
-        cluster.expect(
-                cluster.leadersElected() >= minLeaders && cluster.commitIndex() >= minCommitIndex,
-                Property.LIVENESS,
-                "A group must elect at least " + Quantity.of(minLeaders, "leader") + " and commit at least "
-                        + minCommitIndex
-                        + " entries during the faults of this run, but it had "
-                        + Quantity.of(cluster.leadersElected(), "leader") + " and committed "
-                        + Quantity.of(cluster.commitIndex(), "entry"));
+        int leaders = cluster.leadersElected();
+        Text facts = Text.of("raft-tests.little-progress", minLeaders, minCommitIndex, leaders, cluster.commitIndex());
+        cluster.require(leaders >= minLeaders && cluster.commitIndex() >= minCommitIndex, Property.LIVENESS, facts);
     }
 }

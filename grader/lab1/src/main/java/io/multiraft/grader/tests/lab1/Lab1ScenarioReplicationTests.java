@@ -2,11 +2,11 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.List;
 
@@ -26,19 +26,15 @@ final class Lab1ScenarioReplicationTests {
             RaftCluster cluster = trial.cluster(size);
             cluster.run(Duration.ofSeconds(1));
             for (long index = 1; index <= cluster.commitIndex(); index++) {
-                cluster.expect(
-                        !cluster.isClientCommand(index),
-                        Property.STATE_MACHINE_SAFETY,
-                        "No command may be applied before a client has proposed one, but index " + index
-                                + " has a command");
+                Text facts = Text.of("raft-tests.command-from-nowhere", index);
+                cluster.require(!cluster.isClientCommand(index), Property.STATE_MACHINE_SAFETY, facts);
             }
             long first = cluster.commit(1).onServers(size);
-            cluster.expect(
+            cluster.require(
                     cluster.commit(1).onServers(size) == first + 1
                             && cluster.commit(1).onServers(size) == first + 2,
                     Property.PROTOCOL,
-                    "A leader must give successive commands the indices " + first + ", " + (first + 1) + " and "
-                            + (first + 2) + ", but there was a gap");
+                    Text.of("raft-tests.gap-in-indices", first, first + 1, first + 2));
             int leader = size == 1 ? 1 : cluster.awaitLeader();
             List<RaftHarness.ProposedEntry> burst = cluster.proposeBurst(leader, 50, 10);
             expectAllAccepted(cluster, leader, burst, 50);
@@ -60,23 +56,14 @@ final class Lab1ScenarioReplicationTests {
         // one heartbeat to each of 2 followers every 50 ms
         long heartbeats = 2 * (1 + cluster.now().minus(begin).toMillis() / 50);
         long maxRequests = (10 + 4) * 3; // 3 requests for each of 10 commands, and for 4 more as a margin
-        cluster.expect(
-                sent <= maxRequests + heartbeats,
-                Property.RPC_BUDGET,
-                "3 servers must replicate 10 commands with at most " + maxRequests + " requests, plus "
-                        + heartbeats
-                        + " heartbeats in that time, but " + sent + " were sent");
+        Text tooManyRequests = Text.of("raft-tests.too-many-requests", maxRequests, heartbeats, sent);
+        cluster.require(sent <= maxRequests + heartbeats, Property.RPC_BUDGET, tooManyRequests);
 
         long bytesBefore = cluster.bytesSent();
         cluster.commit(10).ofBytes(5_000).onServers(3);
         long sentBytes = cluster.bytesSent() - bytesBefore;
         // The limit is twice what the commands need: there are other messages, and commands may be sent again.
-        cluster.expect(
-                sentBytes <= 200_000,
-                Property.SIZE_BUDGET,
-                "10 commands of 5000 bytes must be sent once to each of 2 followers, with at most 200000 bytes in"
-                        + " total, but "
-                        + sentBytes + " bytes were sent");
+        cluster.require(sentBytes <= 200_000, Property.SIZE_BUDGET, Text.of("raft-tests.too-many-bytes", sentBytes));
     }
 
     @Graded(step = "1B", points = 1, runs = 3)
@@ -111,7 +98,7 @@ final class Lab1ScenarioReplicationTests {
         int other = cluster.nodeAfter(follower);
         leader = cluster.awaitLeader();
         cluster.isolate(leader == other ? cluster.nodeAfter(other) : other);
-        expectNotCommitted(cluster, leader, "n" + leader + " can reach no other server");
+        expectNotCommitted(cluster, leader, Text.of("raft-tests.reaches-nobody", "n" + leader));
 
         cluster.healNetwork();
         cluster.commit(3).onServers(3);
@@ -128,8 +115,8 @@ final class Lab1ScenarioReplicationTests {
         int secondLeader = cluster.awaitLeader();
         cluster.isolate(secondLeader);
         int remainingServer = cluster.others(firstLeader, secondLeader)[0];
-        expectNotCommitted(cluster, remainingServer, "n" + remainingServer + " can reach no other server");
-        expectNotCommitted(cluster, secondLeader, "n" + secondLeader + " can reach no other server");
+        expectNotCommitted(cluster, remainingServer, Text.of("raft-tests.reaches-nobody", "n" + remainingServer));
+        expectNotCommitted(cluster, secondLeader, Text.of("raft-tests.reaches-nobody", "n" + secondLeader));
         cluster.healNetwork();
         cluster.commit(3).onServers(3);
 
@@ -139,8 +126,7 @@ final class Lab1ScenarioReplicationTests {
         cluster.proposeBurst(pausedServer, 3, 10);
         cluster.setPaused(pausedServer, false);
         cluster.commit(3).onServers(3);
-        cluster.expectStableLeader(
-                OBSERVATION_TIME, "n" + pausedServer + " runs again and must follow the leader of the higher term");
+        cluster.expectStableLeader(OBSERVATION_TIME, Text.of("raft-tests.runs-again", "n" + pausedServer));
     }
 
     @Graded(step = "1B", points = 1, runs = 10)
@@ -150,8 +136,7 @@ final class Lab1ScenarioReplicationTests {
         int leader = cluster.awaitLeader();
         int follower = cluster.nodeAfter(leader);
         cluster.isolate(cluster.others(leader, follower));
-        expectNotCommitted(
-                cluster, leader, "only n" + leader + " and n" + follower + " of 5 servers can reach each other");
+        expectNotCommitted(cluster, leader, Text.of("raft-tests.only-two-reachable", "n" + leader, "n" + follower));
         cluster.healNetwork();
         cluster.commit(3).onServers(5);
         cluster.awaitAllCaughtUp();
@@ -207,12 +192,8 @@ final class Lab1ScenarioReplicationTests {
         cluster.rejoin(cluster.others(firstLeader, firstFollower, isolatedServer));
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
-        cluster.expect(
-                cluster.bytesSent() - bytesBefore <= LOG_REPAIR_BYTES_MAX,
-                Property.SIZE_BUDGET,
-                "2 followers that lack 50 short commands must be brought up to date with at most "
-                        + LOG_REPAIR_BYTES_MAX
-                        + " bytes, but " + (cluster.bytesSent() - bytesBefore) + " bytes were sent");
+        Text facts = Text.of("raft-tests.repair-too-costly", LOG_REPAIR_BYTES_MAX, cluster.bytesSent() - bytesBefore);
+        cluster.require(cluster.bytesSent() - bytesBefore <= LOG_REPAIR_BYTES_MAX, Property.SIZE_BUDGET, facts);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
@@ -238,13 +219,10 @@ final class Lab1ScenarioReplicationTests {
         cluster.rejoin(isolatedServer);
         cluster.commit(1).onServers(4);
         long rejections = cluster.rejectionsBy(isolatedServer) - rejectionsBefore;
-        cluster.expect(
+        cluster.require(
                 !cluster.sendsConflictHints(isolatedServer) || rejections <= 2L * (terms + 1),
                 Property.RPC_BUDGET,
-                "A leader must skip all conflicting entries of a term with each rejection (end of §5.3). So"
-                        + " n" + isolatedServer
-                        + ", which has 20 conflicting entries of each of " + terms + " terms, may reject at most "
-                        + 2 * (terms + 1) + " AppendEntries, but it rejected " + rejections);
+                Text.of("raft-tests.too-many-rejections", "n" + isolatedServer, terms, 2 * (terms + 1), rejections));
         cluster.rejoin(previousLeader);
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
@@ -260,14 +238,15 @@ final class Lab1ScenarioReplicationTests {
         cluster.run(Duration.ofSeconds(1)); // longer than the election timeout of the voters
         cluster.rejoin(voters);
         cluster.rejoin(isolatedServer);
-        cluster.expect(
-                cluster.await(TIMEOUT, () -> cluster.termLedBy(isolatedServer) > term),
-                Property.LIVENESS,
-                "n" + isolatedServer + ", the leader of term " + term
-                        + ", must be elected again, because its log is more up-to-date than those of n" + voters[0]
-                        + " and n" + voters[1]
-                        + ", the only servers that it can reach, but it sent no heartbeat of a higher term in"
-                        + " the last " + TIMEOUT.toSeconds() + " s");
+        Text facts = Text.of(
+                "raft-tests.not-elected-again",
+                "n" + isolatedServer,
+                term,
+                "n" + voters[0],
+                "n" + voters[1],
+                TIMEOUT.toSeconds());
+        cluster.require(
+                cluster.await(TIMEOUT, () -> cluster.termLedBy(isolatedServer) > term), Property.LIVENESS, facts);
         cluster.isolate(voters);
         cluster.isolate(isolatedServer);
     }
@@ -301,22 +280,10 @@ final class Lab1ScenarioReplicationTests {
     }
 
     private static void expectHeartbeatsOnly(RaftCluster cluster, int follower, long requests, long bytes) {
-        cluster.expect(
-                requests <= 450,
-                Property.RPC_BUDGET,
-                "n" + follower
-                        + " does not reply. The other servers may send it at most 450 requests: heartbeats, and a few"
-                        + " more while 200 commands are committed. But they sent "
-                        + requests);
-        cluster.expect(
-                bytes <= requests * 100 + (64 << 10),
-                Property.SIZE_BUDGET,
-                "n" + follower
-                        + " does not reply. The other servers may send it at most 64 KiB of entries, and"
-                        + " then only heartbeats of at most 100 bytes each. But they sent "
-                        + bytes + " bytes in "
-                        + requests
-                        + " requests");
+        Text requestsToSilentFollower = Text.of("raft-tests.requests-to-silent-follower", "n" + follower, requests);
+        cluster.require(requests <= 450, Property.RPC_BUDGET, requestsToSilentFollower);
+        Text bytesToSilentFollower = Text.of("raft-tests.bytes-to-silent-follower", "n" + follower, bytes, requests);
+        cluster.require(bytes <= requests * 100 + (64 << 10), Property.SIZE_BUDGET, bytesToSilentFollower);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
@@ -331,13 +298,8 @@ final class Lab1ScenarioReplicationTests {
         cluster.awaitAllCaughtUp();
         long sentBytes = cluster.bytesSentTo(slowServer) - bytesBefore;
         // The limit is 5 times the size of the commands, because some of them may be sent again
-        cluster.expect(
-                sentBytes <= 5 * 200_000,
-                Property.SIZE_BUDGET,
-                "n" + slowServer
-                        + ", which has a slow disk, must get each of 200 commands of 1000 bytes about once, and at"
-                        + " most 1000000 bytes in total, but it got "
-                        + sentBytes + " bytes");
+        Text facts = Text.of("raft-tests.bytes-to-slow-follower", "n" + slowServer, sentBytes);
+        cluster.require(sentBytes <= 5 * 200_000, Property.SIZE_BUDGET, facts);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.14", runs = 5)
@@ -356,36 +318,29 @@ final class Lab1ScenarioReplicationTests {
 
     private static void expectAllAccepted(
             RaftCluster cluster, int leader, List<RaftHarness.ProposedEntry> accepted, int count) {
-        cluster.expect(
-                accepted.size() == count,
-                Property.LIVENESS,
-                "n" + leader + ", the leader of term " + cluster.termLedBy(leader) + ", must accept " + count
-                        + " commands, but it accepted only " + accepted.size());
+        Text burstRefused =
+                Text.of("raft-tests.burst-refused", "n" + leader, cluster.termLedBy(leader), count, accepted.size());
+        cluster.require(accepted.size() == count, Property.LIVENESS, burstRefused);
         long first = accepted.get(0).index();
         long last = accepted.get(count - 1).index();
-        cluster.expect(
-                last == first + count - 1,
-                Property.PROTOCOL,
-                "n" + leader + " must give " + count + " commands the indices " + first + " to " + (first + count - 1)
-                        + ", but the last one got index " + last);
+        Text gapInBurst = Text.of("raft-tests.gap-in-burst", "n" + leader, count, first, first + count - 1, last);
+        cluster.require(last == first + count - 1, Property.PROTOCOL, gapInBurst);
     }
 
     private static void expectAllApplied(RaftCluster cluster, List<RaftHarness.ProposedEntry> accepted, int servers) {
         long last = accepted.get(accepted.size() - 1).index();
-        cluster.expect(
-                cluster.await(TIMEOUT, () -> cluster.countApplied(last) == servers),
-                Property.LIVENESS,
-                "All " + servers + " servers must apply " + accepted.size() + " commands, up to index "
-                        + last + ", within "
-                        + TIMEOUT.toSeconds() + " s after they were proposed, but only "
-                        + Quantity.of(cluster.countApplied(last), "server") + " did");
+        cluster.await(TIMEOUT, () -> cluster.countApplied(last) == servers);
+        int applied = cluster.countApplied(last);
+        Text facts =
+                Text.of("raft-tests.burst-not-applied", servers, accepted.size(), last, TIMEOUT.toSeconds(), applied);
+        cluster.require(applied == servers, Property.LIVENESS, facts);
     }
 
     /**
      * Proposes a command to a server that cannot reach a majority. Expects that no entry is committed; {@code why}
      * completes "because …".
      */
-    private static void expectNotCommitted(RaftCluster cluster, int node, String why) {
+    private static void expectNotCommitted(RaftCluster cluster, int node, Text why) {
         long committed = cluster.commitIndex();
         cluster.propose(node);
         cluster.expectNothingCommittedAfter(committed, OBSERVATION_TIME, why);

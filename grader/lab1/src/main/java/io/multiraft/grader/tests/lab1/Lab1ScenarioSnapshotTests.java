@@ -2,10 +2,10 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
 import java.time.Duration;
 
 /** Scenarios for log compaction. Each server compacts its log every 10 entries. */
@@ -45,14 +45,14 @@ final class Lab1ScenarioSnapshotTests {
         cluster.crash(follower);
         cluster.commit(400).onServers(2);
         for (int node : cluster.others(follower)) {
-            cluster.expect(
-                    cluster.raftStateBytes(node) <= LOG_BYTES_MAX_AFTER_CRASH,
-                    Property.SIZE_BUDGET,
-                    "n" + follower + " crashed after it had missed 60 large commands, for which it needed a"
-                            + " snapshot. After 400 more commands, n" + node
-                            + " may store at most " + LOG_BYTES_MAX_AFTER_CRASH
-                            + " bytes of term, vote and log, but it stores " + cluster.raftStateBytes(node)
-                            + " bytes");
+            long bytes = cluster.raftStateBytes(node);
+            Text facts = Text.of(
+                    "raft-tests.log-kept-for-crashed-follower",
+                    "n" + follower,
+                    "n" + node,
+                    LOG_BYTES_MAX_AFTER_CRASH,
+                    bytes);
+            cluster.require(bytes <= LOG_BYTES_MAX_AFTER_CRASH, Property.SIZE_BUDGET, facts);
         }
     }
 
@@ -110,21 +110,14 @@ final class Lab1ScenarioSnapshotTests {
         Duration begin = cluster.now();
         cluster.commit(20).onServers(2);
         Duration taken = cluster.now().minus(begin);
-        cluster.expect(
-                taken.compareTo(Duration.ofSeconds(5)) <= 0,
-                Property.LIVENESS,
-                "20 commands must be committed within 5 s while n" + laggingServer + " needs a snapshot, but they took "
-                        + taken.toMillis() + " ms");
+        Text snapshotSlowsCommits = Text.of("raft-tests.snapshot-slows-commits", "n" + laggingServer, taken.toMillis());
+        cluster.require(taken.compareTo(Duration.ofSeconds(5)) <= 0, Property.LIVENESS, snapshotSlowsCommits);
         cluster.commit(1).onServers(3);
         cluster.awaitAllCaughtUp();
         expectSnapshotsInstalled(cluster, 1);
-        cluster.expect(
-                cluster.snapshotChunksSentTo(laggingServer) >= 3,
-                Property.SIZE_BUDGET,
-                "A state of more than 1.2 MB must be sent to n" + laggingServer
-                        + " in at least 3 chunks of at most 512 KiB, but it was sent "
-                        + Quantity.of(cluster.snapshotChunksSentTo(laggingServer), "chunk")
-                        + ", not counting snapshots that consist of a single chunk");
+        Text fewChunks =
+                Text.of("raft-tests.few-chunks", "n" + laggingServer, cluster.snapshotChunksSentTo(laggingServer));
+        cluster.require(cluster.snapshotChunksSentTo(laggingServer) >= 3, Property.SIZE_BUDGET, fewChunks);
     }
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
@@ -171,21 +164,20 @@ final class Lab1ScenarioSnapshotTests {
 
     private static void expectSmallLogs(RaftCluster cluster) {
         for (int node = 1; node <= cluster.size(); node++) {
-            cluster.expect(
-                    cluster.raftStateBytes(node) <= LOG_BYTES_MAX,
-                    Property.SIZE_BUDGET,
-                    "n" + node + " may store at most " + LOG_BYTES_MAX
-                            + " bytes of term, vote and log, because it must compact its log every " + COMPACT_EVERY
-                            + " entries, but at index " + cluster.lastApplied(node)
-                            + " it stores " + cluster.raftStateBytes(node) + " bytes");
+            long bytes = cluster.raftStateBytes(node);
+            Text facts = Text.of(
+                    "raft-tests.log-too-large",
+                    "n" + node,
+                    LOG_BYTES_MAX,
+                    COMPACT_EVERY,
+                    cluster.lastApplied(node),
+                    bytes);
+            cluster.require(bytes <= LOG_BYTES_MAX, Property.SIZE_BUDGET, facts);
         }
     }
 
     private static void expectSnapshotsInstalled(RaftCluster cluster, int minimum) {
-        cluster.expect(
-                cluster.snapshotsInstalled() >= minimum,
-                Property.LIVENESS,
-                "Servers that lack entries which all others have discarded must install snapshots, at least " + minimum
-                        + " in this run, but they installed only " + cluster.snapshotsInstalled());
+        Text facts = Text.of("raft-tests.few-snapshots", minimum, cluster.snapshotsInstalled());
+        cluster.require(cluster.snapshotsInstalled() >= minimum, Property.LIVENESS, facts);
     }
 }

@@ -90,6 +90,11 @@ final class ScriptedFollower {
                 : Optional.empty();
     }
 
+    /** Whether the log has an entry with this index and term. */
+    boolean has(long index, long term) {
+        return entryAt(index).filter(entry -> entry.getTerm() == term).isPresent();
+    }
+
     /** Number of requests rejected so far because the log did not match. */
     int rejections() {
         return rejections;
