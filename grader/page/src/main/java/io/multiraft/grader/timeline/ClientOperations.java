@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +28,7 @@ final class ClientOperations {
     private static final Set<String> RETRIED_ERRORS = Set.of("NOT_LEADER", "TIMEOUT", "WRONG_GROUP");
 
     /** A string in the notation of {@link FieldText}. An argument can be a whole command in this notation. */
-    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
+    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*?);?\"");
 
     /** Maximum number of operations that are shown as related to a violation. */
     private static final int MAX_RELATED = 3;
@@ -124,16 +123,13 @@ final class ClientOperations {
      * their key or value; none if no operation has any.
      */
     Set<Integer> relatedEvents(List<Argument> arguments) {
-        Set<String> quoted = arguments.stream()
+        Set<String> named = arguments.stream()
                 .filter(argument -> argument.type() == Argument.Type.KEY || argument.type() == Argument.Type.TEXT)
                 .map(argument -> argument.value().toString())
-                .flatMap(value -> value.contains("\"")
-                        ? QUOTED.matcher(value).results().map(MatchResult::group)
-                        : Stream.of('"' + value + '"'))
-                .filter(value -> value.length() > 2)
+                .flatMap(value -> stringsIn(value.contains("\"") ? value : '"' + value + '"'))
                 .collect(Collectors.toSet());
         ToLongFunction<Operation> matchCount =
-                each -> quoted.stream().filter(each.text()::contains).count();
+                each -> stringsIn(each.text()).filter(named::contains).count();
         long maxMatches =
                 Math.max(1, operations.stream().mapToLong(matchCount).max().orElse(0));
         return Lists.reverse(operations).stream()
@@ -141,6 +137,11 @@ final class ClientOperations {
                 .limit(MAX_RELATED)
                 .flatMap(each -> each.callAndReturn().stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** The strings in a command, without the semicolon that ends an appended token. */
+    private static Stream<String> stringsIn(String notation) {
+        return QUOTED.matcher(notation).results().map(match -> match.group(1)).filter(string -> !string.isEmpty());
     }
 
     private void begin(Object key, int lane, String text, int event) {

@@ -3,11 +3,15 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.harness.ClientEvent;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
+import io.multiraft.kv.rpc.KvCommand;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,24 @@ class ExplainingEventsTest {
     void anEventAmongTheArgumentsIsAKeyEvent() {
         assertThat(keyEvents(Text.of("page.ui.when", "1 s", 101), Optional.of(3)))
                 .containsExactly(1, 3);
+    }
+
+    @Test
+    void theOperationWithTheKeyAndTheTokenOfAFindingIsRelated() {
+        ClientOperations operations = new ClientOperations();
+        List<String> tokens = List.of("1.5;", "1.50;", "2.1;");
+        for (int event = 0; event < tokens.size(); event++) {
+            KvCommand append = KvCommand.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("a0"))
+                    .setValue(ByteString.copyFromUtf8(tokens.get(event)))
+                    .build();
+            operations.observe(event, 0, new ClientEvent.Called(append));
+        }
+
+        assertThat(operations.relatedEvents(List.of(
+                        new Argument("key", Argument.Type.KEY, "a0"),
+                        new Argument("token", Argument.Type.TEXT, "1.5"))))
+                .containsExactly(0);
     }
 
     @Test
