@@ -48,6 +48,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -244,7 +245,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * Waits for a vote request to {@code n<peer>} that belongs to the most recently awaited election or to a later one.
      */
     public Incoming<RequestVoteRequest> awaitVoteRequest(int peer) {
-        Text expected = leaderTerm() > 0 && leaderTerm() >= electionTerm - 1
+        Supplier<Text> expected = () -> leaderTerm() > 0 && leaderTerm() >= electionTerm - 1
                 ? Text.of("raft.awaited-election-of-leader", electionTerm)
                 : Text.of("raft.awaited-election", electionTerm);
         Predicate<RequestVoteRequest> isCurrent = vote -> vote.getTerm() >= electionTerm;
@@ -308,7 +309,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      */
     public Incoming<AppendEntriesRequest> awaitAppendEntries(
             int peer, Text description, Predicate<AppendEntriesRequest> filter) {
-        return await(peer, RaftServiceGrpc.getAppendEntriesMethod(), filter, 1_000_000, description);
+        return await(peer, RaftServiceGrpc.getAppendEntriesMethod(), filter, 1_000_000, () -> description);
     }
 
     /** Like {@link #awaitAppendEntries(int, Text, Predicate)}, with words that are not in the catalogue. */
@@ -348,7 +349,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     }
 
     private <Q> Incoming<Q> await(
-            int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, Text description) {
+            int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, Supplier<Text> description) {
         List<Incoming<Q>> received = new ArrayList<>();
         Deque<Q> others = new ArrayDeque<>();
         Predicate<Q> recordingFilter = request -> {
@@ -369,7 +370,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                             others.getLast()));
             throw new Violation(
                     Property.PROTOCOL,
-                    Text.of("raft.not-sent", timeoutMicros / 1_000, "n" + peer, description, instead));
+                    Text.of("raft.not-sent", timeoutMicros / 1_000, "n" + peer, description.get(), instead));
         }
         return received.get(0);
     }
