@@ -206,7 +206,10 @@ final class ServiceJudge {
                     .toList();
             demand = Text.of("kv-spec.must-be", Text.join("text.join.or", outcomes));
         } else if (request.method() == Method.READ && request.entry().isEmpty()) {
-            demand = Text.of("kv-spec.read-too-early", request.arrival().commitIndex());
+            long index = request.arrival().commitIndex();
+            demand = request.arrival().atLeader()
+                    ? Text.of("kv-spec.read-too-early", index)
+                    : Text.of("kv-spec.follower-read-too-early", index);
         }
         Address server = request.member().address();
         Text actual = describe(request, outcome);
