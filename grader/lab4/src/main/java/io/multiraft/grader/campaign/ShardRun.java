@@ -10,6 +10,7 @@ import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
@@ -125,13 +126,13 @@ public final class ShardRun extends StoreRun {
     @Override
     void awaitRecovery() {
         handoversDuringFaults = system.bucketOracle().handovers();
-        awaitWhileProgressing("the config servers have not completed a command", changes::isIdle);
+        awaitWhileProgressing(Text.of("shard.config-command-pending"), changes::isIdle);
         changes.assignAllBuckets();
         awaitMigration();
     }
 
     private void awaitMigration() {
-        awaitWhileProgressing("not every group reports the latest version with all its buckets SERVING", () -> {
+        awaitWhileProgressing(Text.of("shard.migration-incomplete"), () -> {
             system.queryStatus();
             return system.isMigrationComplete();
         });
@@ -144,7 +145,7 @@ public final class ShardRun extends StoreRun {
     }
 
     @Override
-    Violation stallViolation(String problem) {
+    Violation stallViolation(Text problem) {
         return system.stallViolation(problem);
     }
 
@@ -193,27 +194,28 @@ public final class ShardRun extends StoreRun {
         awaitDeletion(() -> servers.stream()
                 .filter(server -> system.dataBytes(server) > bytesBefore - LARGE_VALUE_BYTES / 2)
                 .findFirst()
-                .map(server -> server + " still stores " + system.dataBytes(server)
-                        + " bytes of data. Its group has handed over"
-                        + " bucket " + bucket + ", which contains a value of more than " + LARGE_VALUE_BYTES
-                        + " bytes. Before this handover, no server of the group stored more than " + bytesBefore
-                        + " bytes."));
+                .map(server -> Text.of(
+                        "shard.storage-not-shrunk",
+                        server,
+                        system.dataBytes(server),
+                        bucket,
+                        LARGE_VALUE_BYTES,
+                        bytesBefore)));
     }
 
     /** Waits until {@code findGarbage} finds nothing. */
-    private void awaitDeletion(Supplier<Optional<String>> findGarbage) {
+    private void awaitDeletion(Supplier<Optional<Text>> findGarbage) {
         long deadline = simulation.nowMicros() + GARBAGE_TIMEOUT_MICROS;
-        for (Optional<String> garbage = findGarbage.get(); garbage.isPresent(); garbage = findGarbage.get()) {
+        for (Optional<Text> garbage = findGarbage.get(); garbage.isPresent(); garbage = findGarbage.get()) {
             if (simulation.nowMicros() > deadline) {
                 throw new Violation(
-                        Property.SIZE_BUDGET,
-                        describeEndOfFaults() + ", and all owners have received their buckets, but " + garbage.get());
+                        Property.SIZE_BUDGET, Text.of("shard.garbage-after-faults", endOfFaults(), garbage.get()));
             }
             simulation.runUntil(simulation.nowMicros() + 5 * POLL_INTERVAL_MICROS);
         }
     }
 
-    private Optional<String> findGarbage() {
+    private Optional<Text> findGarbage() {
         return garbageChecker.findGarbage(
                 system.groups().keySet(),
                 gid -> system.groups().get(gid).servers().stream()

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.multiraft.config.Config;
@@ -31,6 +34,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -325,9 +329,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.runUntil(simulation.nowMicros() + 11_000_000, () -> !results.isEmpty());
         if (results.isEmpty() || results.get(0) instanceof ConfigResult.GaveUp) {
             throw new Violation(
-                    Property.LIVENESS,
-                    "The config servers did not complete a command within 10 s"
-                            + (results.isEmpty() ? "." : ": " + results.get(0) + "."));
+                    LIVENESS,
+                    results.isEmpty()
+                            ? Text.of("shard.config-timeout")
+                            : Text.of("shard.config-gave-up", results.get(0)));
         }
         return results.get(0);
     }
@@ -425,22 +430,22 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      *
      * @param problem a sentence that says what has not happened
      */
-    public Violation stallViolation(String problem) {
-        Optional<String> missingCopy = groups.keySet().stream()
+    public Violation stallViolation(Text problem) {
+        Text facts = Text.sentences(problem, describeGroups());
+        return groups.keySet().stream()
                 .flatMap(gid -> status(gid).stream())
                 .flatMap(status -> status.getBucketsList().stream()
                         .filter(bucket ->
                                 bucket.getStatus() == BucketStatus.PULLING && isMissingAtPreviousOwner(bucket))
-                        .map(bucket -> "Group " + status.getGid() + " waits for bucket " + bucket.getBucket()
-                                + ". It expects a frozen copy of version " + bucket.getFromVersion()
-                                + " from group " + bucket.getFromGid()
-                                + ", but no server of that group has such a copy in its Status."
-                                + " The copy was never made, or it was deleted, or the group has forgotten it. "))
-                .findFirst();
-        return missingCopy.isPresent()
-                ? new Violation(
-                        Property.HANDOVER, Property.LIVENESS, missingCopy.get() + problem + " " + describeGroups())
-                : new Violation(Property.LIVENESS, problem + " " + describeGroups());
+                        .map(bucket -> Text.of(
+                                "shard.copy-missing",
+                                status.getGid(),
+                                bucket.getBucket(),
+                                bucket.getFromVersion(),
+                                bucket.getFromGid())))
+                .findFirst()
+                .map(cause -> new Violation(HANDOVER, LIVENESS, Text.sentences(cause, facts)))
+                .orElseGet(() -> new Violation(LIVENESS, facts));
     }
 
     /**
@@ -459,30 +464,26 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     }
 
     /** Describes the {@link #status} of all groups, in sentences. */
-    public String describeGroups() {
-        StringBuilder description = new StringBuilder("The latest configuration is version ")
-                .append(configs.latestVersion())
-                .append('.');
-        groups.forEach((gid, group) -> {
-            description.append(" Group ").append(gid).append(": ");
-            if (group.servers().stream()
-                    .noneMatch(server -> simulation.node(server).isUp())) {
-                description.append("the test has stopped all of its servers.");
-                return;
-            }
-            boolean isLeaderDeposed =
-                    group.monitor().highestTerm() > group.monitor().leaderTerm();
-            description.append(group.leader()
-                    .filter(leader -> !isLeaderDeposed)
-                    .map(leader -> "leader " + leader)
-                    .orElse("no known leader"));
-            description.append(", ").append(status(gid).map(this::describe).orElse("no server replies to Status"));
-            description.append('.');
-            if (status(gid).filter(this::waitsOnlyForConfig).isPresent()) {
-                description.append(lastConfigQueries.explainDelay(group.servers()));
-            }
-        });
-        return description.toString();
+    public Text describeGroups() {
+        List<Text> states = groups.keySet().stream().map(this::describeGroup).toList();
+        return Text.sentences(Text.of("shard.latest-version", configs.latestVersion()), Text.sentences(states));
+    }
+
+    private Text describeGroup(long gid) {
+        ReplicaGroup group = groups.get(gid);
+        if (group.servers().stream().noneMatch(server -> simulation.node(server).isUp())) {
+            return Text.of("shard.group-stopped", gid);
+        }
+        Text leadership = group.leader()
+                .filter(leader ->
+                        group.monitor().highestTerm() <= group.monitor().leaderTerm())
+                .map(leader -> Text.of("shard.leader", leader))
+                .orElse(Text.of("shard.no-leader"));
+        Text state = status(gid).map(this::describe).orElse(Text.of("shard.no-status"));
+        boolean lacksConfig = status(gid).filter(this::waitsOnlyForConfig).isPresent();
+        return Text.sentences(
+                Text.of("shard.group-state", gid, leadership, state, lacksConfig),
+                lacksConfig ? lastConfigQueries.explainDelay(group.servers()) : Text.EMPTY);
     }
 
     private boolean waitsOnlyForConfig(StatusReply status) {
@@ -494,30 +495,29 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      * Describes a group's configuration version and the buckets for which it waits. Explains only one bucket for each
      * previous owner, because the report cuts off long messages.
      */
-    private String describe(StatusReply status) {
+    private Text describe(StatusReply status) {
         Map<Long, List<BucketState>> byPreviousOwner = status.getBucketsList().stream()
                 .filter(bucket -> bucket.getStatus() == BucketStatus.PULLING)
                 .collect(Collectors.groupingBy(BucketState::getFromGid, TreeMap::new, Collectors.toList()));
-        return (status.getConfigVersion() == 0
-                        ? "no configuration yet"
-                        : "configuration version " + status.getConfigVersion())
-                + byPreviousOwner.values().stream().map(this::describeAwaited).collect(Collectors.joining());
+        long version = status.getConfigVersion();
+        List<Text> clauses = new ArrayList<>();
+        clauses.add(version == 0 ? Text.of("shard.no-config") : Text.of("shard.at-version", version));
+        byPreviousOwner.values().forEach(buckets -> clauses.add(describeAwaited(buckets)));
+        return Text.join("text.join.semicolon", clauses);
     }
 
-    private String describeAwaited(List<BucketState> buckets) {
+    private Text describeAwaited(List<BucketState> buckets) {
         BucketState first = buckets.get(0);
         List<Integer> notRequested = buckets.stream()
                 .filter(bucket -> !lastHandoverMessages.hasBegun(bucket))
                 .map(BucketState::getBucket)
                 .toList();
-        String others = notRequested.isEmpty() || !lastHandoverMessages.hasBegun(first)
-                ? ""
-                : "; nobody has asked group " + first.getFromGid() + " for the current handover of buckets "
-                        + notRequested;
-        return "; waits for bucket " + first.getBucket() + " (version " + first.getFromVersion() + ") from group "
-                + first.getFromGid() + ": " + lastHandoverMessages.explainDelay(first)
-                + (buckets.size() == 1
-                        ? ""
-                        : " (it waits for " + buckets.size() + " buckets from this group" + others + ")");
+        long from = first.getFromGid();
+        Text delay = lastHandoverMessages.explainDelay(first);
+        Text waits = Text.of("shard.waits-for-bucket", first.getBucket(), first.getFromVersion(), from, delay);
+        if (!notRequested.isEmpty() && lastHandoverMessages.hasBegun(first)) {
+            return Text.of("shard.others-not-requested", waits, buckets.size(), from, Text.list(notRequested));
+        }
+        return buckets.size() == 1 ? waits : Text.of("shard.waits-for-several", waits, buckets.size());
     }
 }

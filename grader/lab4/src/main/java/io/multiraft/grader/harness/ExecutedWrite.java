@@ -3,6 +3,7 @@ package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import java.util.Map;
 import java.util.Optional;
@@ -45,12 +46,18 @@ public record ExecutedWrite(KvCommand command, Map<ByteString, StoredValue> befo
                     value.substring(Math.max(0, value.size() - MAX_SUFFIX_BYTES)));
         }
 
+        /** The value as messages show it. */
+        public Text text() {
+            if (hash == 0) {
+                return Text.of("shard.no-value");
+            }
+            Text end = FieldText.describe(suffix);
+            return suffix.size() < size ? Text.of("shard.long-value", size, end) : end;
+        }
+
         @Override
         public String toString() {
-            if (hash == 0) {
-                return "no value";
-            }
-            return (suffix.size() < size ? "a value of " + size + " bytes that ends with " : "") + FieldText.of(suffix);
+            return text().toString();
         }
     }
 }

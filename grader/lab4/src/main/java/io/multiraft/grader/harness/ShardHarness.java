@@ -17,6 +17,11 @@ public final class ShardHarness {
 
     private ShardHarness() {}
 
+    /** What the reason of a client's {@code GaveUp} must contain (rule 4A 16). It is the same in every language. */
+    public static String noGroupReason(int bucket) {
+        return "bucket " + bucket + " has no group";
+    }
+
     /**
      * Returns a factory for servers. A server reports applied entries and executed writes. At regular intervals it
      * reports {@link KvHarness#STATE}, a hash over its configuration version and the buckets that it serves.

@@ -2,13 +2,13 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The data of a bucket: its records and the sessions of its clients. Immutable. Keys and values can be any bytes; they
@@ -35,17 +35,19 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
     }
 
     /** A value as messages show it. */
-    static String abbreviate(String value) {
+    static Text abbreviate(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
-                ? value
-                : value.substring(0, 20) + "… (" + value.length() + " bytes)";
+                ? Text.verbatim(value)
+                : Text.of("shard-spec.long-value", value.substring(0, 20), value.length());
     }
 
     /** Records as messages show them. */
-    static String describe(Map<String, String> records) {
-        return records.entrySet().stream()
-                .map(record -> record.getKey() + "=" + abbreviate(record.getValue()))
-                .collect(Collectors.joining(", ", "{", "}"));
+    static Text describe(Map<String, String> records) {
+        return Text.of(
+                "shard-spec.records",
+                Text.list(records.entrySet().stream()
+                        .map(record -> Text.of("shard-spec.record", record.getKey(), abbreviate(record.getValue())))
+                        .toList()));
     }
 
     /** The data after a client's command. A Get changes only the session. */
@@ -69,11 +71,11 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
 
     /** A command of a client on a key of this bucket. */
     record BucketCommand(long clientId, long sequence, Operation operation, String key, String value) {
-        @Override
-        public String toString() {
-            return "command " + sequence + " of client " + clientId + ", " + operation + " "
-                    + (key.isEmpty() ? "the empty key" : key)
-                    + (value.isEmpty() ? "" : " " + abbreviate(value));
+        Text text() {
+            Object shownKey = key.isEmpty() ? Text.of("shard-spec.empty-key") : key;
+            return value.isEmpty()
+                    ? Text.of("shard-spec.command", sequence, clientId, operation, shownKey)
+                    : Text.of("shard-spec.write", sequence, clientId, operation, shownKey, abbreviate(value));
         }
     }
 }

@@ -82,6 +82,11 @@ final class GroupUnderTest {
             return address;
         }
 
+        @Override
+        public String toString() {
+            return address.toString();
+        }
+
         ScriptedReplica<?> replica() {
             return replica;
         }

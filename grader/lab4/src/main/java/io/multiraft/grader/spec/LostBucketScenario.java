@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -12,6 +15,7 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
@@ -82,28 +86,22 @@ public final class LostBucketScenario {
         group.log().append(accepted.put().command(), Optional.of(accepted.put()));
         long index = group.log().lastIndex();
         await(simulation, () -> leader.replica().appliedIndex() >= index);
-        String facts =
-                "When a leader accepted PUT " + KEY + ", its group served the bucket. But before this command, the log"
-                        + " contains version 2 of the configuration, with which the group loses the bucket. So the"
-                        + " group must reject the command with WRONG_GROUP when it applies the entry";
-        Violation.unless(
+
+        require(
                 leader.store().takeExecutions().isEmpty(),
-                Property.SINGLE_OWNER,
-                () -> facts + ", but " + leader.address() + " executes it");
+                SINGLE_OWNER,
+                () -> Text.of("shard-spec.executed-after-loss", KEY, leader, index));
         leader.replica().takeApplied().stream()
                 .flatMap(applied -> applied.result().stream())
-                .forEach(result -> Violation.unless(
+                .forEach(result -> require(
                         isWrongGroup(result.reply()),
-                        Property.SINGLE_OWNER,
-                        () -> facts + ", but " + leader.address() + " replies with another result"));
+                        SINGLE_OWNER,
+                        () -> Text.of("shard-spec.not-rejected-after-loss", KEY, leader, index)));
         accepted.get()
-                .ifPresent(get -> Violation.unless(
+                .ifPresent(get -> require(
                         isWrongGroup(leader.replica().executeRead(get)),
-                        Property.SINGLE_OWNER,
-                        () -> "When a leader accepted GET " + KEY + ", its group served the bucket. But before the read"
-                                + " is executed, the group adopts version 2 of the configuration, with which it loses"
-                                + " the bucket. So the application's read must return WRONG_GROUP, but on "
-                                + leader.address() + " it returns another result"));
+                        SINGLE_OWNER,
+                        () -> Text.of("shard-spec.read-after-loss", KEY, leader)));
     }
 
     /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
@@ -116,10 +114,7 @@ public final class LostBucketScenario {
         send(client, leader, 101, KvCommands.command(Operation.PUT, KEY, "v"));
         await(earlier, () -> findClientCommand(group.log()).isPresent());
         ClientRequest put = findClientCommand(group.log())
-                .orElseThrow(() -> new Violation(
-                        Property.LIVENESS,
-                        "The leader of a group that owns all buckets does not submit PUT " + KEY
-                                + " to the replicated service"));
+                .orElseThrow(() -> new Violation(LIVENESS, Text.of("shard-spec.put-not-submitted", KEY)));
         send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
         await(earlier, () -> leader.replica().lastRead().isPresent());
         AcceptedCommands accepted = new AcceptedCommands(put, leader.replica().lastRead());
@@ -127,10 +122,10 @@ public final class LostBucketScenario {
         group.delayCommits(false);
         await(earlier, () -> leader.replica().appliedIndex() >= group.log().lastIndex());
         // a group that rejects all commands would otherwise pass
-        Violation.unless(
+        require(
                 !leader.store().takeExecutions().isEmpty(),
-                Property.LIVENESS,
-                () -> "A group owns all buckets and has committed PUT " + KEY + ", but its leader does not execute it");
+                LIVENESS,
+                () -> Text.of("shard-spec.put-not-executed", KEY));
         return accepted;
     }
 
@@ -177,11 +172,10 @@ public final class LostBucketScenario {
                                         .status(StatusRequest.getDefaultInstance())
                                         .getConfigVersion()
                                 == latest);
-        Violation.unless(
+        require(
                 adopted,
-                Property.LIVENESS,
-                () -> "The Status of a group's leader does not show version " + latest + " of the configuration within "
-                        + AWAIT_TIMEOUT_MICROS / 1_000_000 + " s after the group's start");
+                LIVENESS,
+                () -> Text.of("shard-spec.version-not-adopted", latest, AWAIT_TIMEOUT_MICROS / 1_000_000));
         return group;
     }
 

@@ -6,6 +6,7 @@ import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import io.multiraft.config.Config;
 import io.multiraft.grader.spec.ShardStep.Change;
 import io.multiraft.grader.spec.ShardStep.Configure;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,22 +18,8 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /** Plays the administrator of a {@link ShardModelTest}, who creates configurations. */
-final class ScriptedAdministrator {
-    private final ShardModelTest test;
-    private final ShardTestProfile profile;
-    private final List<Config> history;
-    private final LongFunction<List<Address>> addresses;
-
-    ScriptedAdministrator(
-            ShardModelTest test,
-            ShardTestProfile profile,
-            List<Config> history,
-            LongFunction<List<Address>> addresses) {
-        this.test = test;
-        this.profile = profile;
-        this.history = history;
-        this.addresses = addresses;
-    }
+record ScriptedAdministrator(
+        ShardModelTest test, ShardTestProfile profile, List<Config> history, LongFunction<List<Address>> addresses) {
 
     void configure(Configure step) {
         if (!profile.hasMigration() && history.size() > 1) {
@@ -48,23 +35,25 @@ final class ScriptedAdministrator {
             Map<Long, List<Address>> joined = new HashMap<>(last.groups());
             joining.forEach(each -> joined.put(each, addresses.apply(each)));
             addBalanced(
-                    joining.size() == 1 ? "group " + joining.get(0) + " joins" : "groups " + joining + " join",
+                    joining.size() == 1
+                            ? Text.of("shard-spec.group-joins", joining.get(0))
+                            : Text.of("shard-spec.groups-join", Text.list(joining)),
                     joined,
                     last.buckets());
         } else if (step.change() == Change.ALL_LEAVE) {
-            addBalanced("all groups leave", Map.of(), last.buckets());
+            addBalanced(Text.of("shard-spec.all-leave"), Map.of(), last.buckets());
         } else if (step.change() == Change.LEAVE) {
             long gid = step.group().from(joinedGids);
             Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
             remaining.remove(gid);
-            addBalanced("group " + gid + " leaves", remaining, last.buckets());
+            addBalanced(Text.of("shard-spec.group-leaves", gid), remaining, last.buckets());
         } else {
             int bucket = step.bucket().below(last.buckets().size());
             long gid = step.group().from(joinedGids);
             List<Long> owners = new ArrayList<>(last.buckets());
             if (owners.get(bucket) != gid) {
                 owners.set(bucket, gid);
-                add(owners, last.groups(), "bucket " + bucket + " moves to group " + gid);
+                add(owners, last.groups(), Text.of("shard-spec.bucket-moves", bucket, gid));
             }
         }
         test.run(step.pauseMillis() * MILLI);
@@ -78,25 +67,24 @@ final class ScriptedAdministrator {
         if (!latest().groups().containsKey(gid)) {
             Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
             groups.put(gid, addresses.apply(gid));
-            addBalanced("group " + gid + " joins", groups, latest().buckets());
+            addBalanced(Text.of("shard-spec.group-joins", gid), groups, latest().buckets());
         }
     }
 
     /** All groups leave except {@code gid}, which joins first if necessary. */
     void keepOnly(long gid) {
         join(gid);
-        addBalanced("only group " + gid + " remains", Map.of(gid, addresses.apply(gid)), latest().buckets());
+        addBalanced(Text.of("shard-spec.group-remains", gid), Map.of(gid, addresses.apply(gid)), latest().buckets());
     }
 
-    private void addBalanced(String change, Map<Long, List<Address>> groups, List<Long> owners) {
+    private void addBalanced(Text change, Map<Long, List<Address>> groups, List<Long> owners) {
         add(balance(owners, groups), groups, change);
     }
 
-    private void add(List<Long> owners, Map<Long, List<Address>> groups, String change) {
+    private void add(List<Long> owners, Map<Long, List<Address>> groups, Text change) {
         Config next = new Config(history.size(), owners, new TreeMap<>(groups));
         history.add(next);
-        test.record("Version " + next.version() + " of the configuration: " + change
-                + ". The owners of the buckets are " + owners + ".");
+        test.record(Text.of("shard-spec.new-config", next.version(), change, Text.list(owners)));
     }
 
     /** Distributes the buckets evenly, and moves only as many as necessary. */

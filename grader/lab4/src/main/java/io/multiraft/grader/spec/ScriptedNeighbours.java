@@ -19,6 +19,7 @@ import io.multiraft.grader.spec.ShardStep.Pull;
 import io.multiraft.grader.spec.ShardStep.RepeatRequest;
 import io.multiraft.grader.spec.ShardStep.Reply;
 import io.multiraft.grader.spec.ShardStep.ReplyToAll;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.DeleteReply;
@@ -40,7 +41,7 @@ final class ScriptedNeighbours implements Observer {
     private static final int MAX_CONFIRMATIONS = 2;
 
     /** A reply of a neighbour that has not arrived yet. */
-    private record LateReply(ScriptedPeer peer, Message request, MessageLite reply, String text) {}
+    private record LateReply(ScriptedPeer peer, Message request, MessageLite reply, Text text) {}
 
     /** A request of a neighbour that can arrive again. */
     private record SentRequest(NeighbourGroup sender, MessageLite request) {}
@@ -110,9 +111,7 @@ final class ScriptedNeighbours implements Observer {
                             .anyMatch(server -> server.address().equals(message.to())))
                     .findFirst()
                     .orElseThrow(() -> new Violation(
-                            Property.PROTOCOL,
-                            message.from() + " sends a request to " + message.to()
-                                    + ", which is not a server of another group"))
+                            Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())))
                     .requests()
                     .add(message);
         }
@@ -121,11 +120,10 @@ final class ScriptedNeighbours implements Observer {
     /** A leader that has received OK must record this, and not repeat the request. */
     private void checkRepeatedDelete(Message message) {
         int confirmed = confirmations.getOrDefault(message.payload(), 0);
-        Violation.unless(
+        Violation.require(
                 confirmed <= MAX_CONFIRMATIONS,
                 Property.RPC_BUDGET,
-                () -> message.from() + " repeats the " + describe(message) + ", to which its group has received OK"
-                        + " at least " + confirmed + " times");
+                () -> Text.of("shard-spec.delete-repeated", message.from(), describe(message), confirmed));
     }
 
     /** A neighbour adopts configurations, and receives buckets from the other neighbour. */
@@ -136,8 +134,10 @@ final class ScriptedNeighbours implements Observer {
         }
         neighbours.forEach(neighbour::pullFrom);
         if (neighbour.state().version() > before) {
-            test.record("Group " + neighbour.gid() + " adopts all versions up to "
-                    + neighbour.state().version() + ".");
+            test.record(Text.of(
+                    "shard-spec.neighbour-adopts",
+                    neighbour.gid(),
+                    neighbour.state().version()));
         }
     }
 
@@ -208,7 +208,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     private void repeat(SentRequest sent, Server server) {
-        test.record("An earlier request arrives again:");
+        test.record(Text.of("shard-spec.request-again"));
         send(sent.sender(), server, sent.request());
         test.run(2 * MILLI);
     }
@@ -216,12 +216,20 @@ final class ScriptedNeighbours implements Observer {
     private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
         ScriptedPeer sender = neighbour.servers().get(0);
         if (request instanceof PullRequest pull) {
-            test.record("Group " + neighbour.gid() + " requests a chunk of bucket " + pull.getBucket() + " (version "
-                    + pull.getVersion() + ") from " + server.address() + ".");
+            test.record(Text.of(
+                    "shard-spec.neighbour-pulls",
+                    neighbour.gid(),
+                    pull.getBucket(),
+                    pull.getVersion(),
+                    server.address()));
             sender.send(server.address(), ShardKvServiceGrpc.getPullMethod(), pull);
         } else if (request instanceof DeleteRequest delete) {
-            test.record("Group " + neighbour.gid() + " asks " + server.address() + " to delete bucket "
-                    + delete.getBucket() + " (version " + delete.getVersion() + ").");
+            test.record(Text.of(
+                    "shard-spec.neighbour-deletes",
+                    neighbour.gid(),
+                    server.address(),
+                    delete.getBucket(),
+                    delete.getVersion()));
             sender.send(server.address(), ShardKvServiceGrpc.getDeleteMethod(), delete);
         }
     }
@@ -230,7 +238,7 @@ final class ScriptedNeighbours implements Observer {
     private void receive(NeighbourGroup neighbour, Message message) {
         if (message.methodName().equals("Delete")) {
             TransferError error = message.parse(DeleteReply.parser()).getError();
-            test.record(message.from() + " replies " + error + ".");
+            test.record(Text.of("shard-spec.replies", message.from(), error));
             if (error == TransferError.OK) {
                 DeleteRequest request = message.request().parse(DeleteRequest.parser());
                 neighbour.completeDeletion(new Handover(request.getBucket(), request.getVersion()));
@@ -238,23 +246,23 @@ final class ScriptedNeighbours implements Observer {
             return;
         }
         PullReply reply = message.parse(PullReply.parser());
-        test.record(message.from() + " replies "
-                + (reply.getError() == TransferError.OK
-                        ? reply.getChunk().getDone() ? "with the last chunk" : "with a chunk"
-                        : reply.getError())
-                + ".");
+        test.record(
+                reply.getError() == TransferError.OK
+                        ? Text.of("shard-spec.replies-with", message.from(), describe(reply))
+                        : Text.of("shard-spec.replies", message.from(), reply.getError()));
         if (omitsRepetitions && reply.getError() == TransferError.NOT_YET && test.removeRepetition(2)) {
-            test.record("(From here on, repeated requests with the reply NOT_YET are left out.)");
+            test.record(Text.of("shard-spec.repetitions-omitted"));
             test.removeRepetition(1);
         }
         if (reply.getError() == TransferError.OK) {
             neighbour
                     .receive(reply.getChunk())
-                    .ifPresent(bucket -> judge.checkReceived(
-                            new Handover(
-                                    reply.getChunk().getBucket(),
-                                    reply.getChunk().getVersion()),
-                            bucket));
+                    .ifPresent(bucket -> judge.transfers()
+                            .checkReceived(
+                                    new Handover(
+                                            reply.getChunk().getBucket(),
+                                            reply.getChunk().getVersion()),
+                                    bucket));
         }
     }
 
@@ -301,15 +309,15 @@ final class ScriptedNeighbours implements Observer {
             PullRequest pull = request.parse(PullRequest.parser());
             Handover handover = new Handover(pull.getBucket(), pull.getVersion());
             Optional.ofNullable(neighbour.state().copies().get(handover))
-                    .ifPresent(data -> judge.learnBucket(handover, data));
+                    .ifPresent(data -> judge.transfers().learnBucket(handover, data));
         }
         boolean isRefused = answer.refusesDelete() && request.methodName().equals("Delete");
         MessageLite reply = isRefused
-                ? NeighbourGroup.refuseDelete(new Pick(test.transcript().size()))
+                ? NeighbourGroup.refuseDelete(new Pick(test.sentences().size()))
                 : neighbour.handle(request, answer.maxItems());
-        String text = request.to() + " replies to the " + describe(request) + " of " + request.from() + ": "
-                + describe(reply) + ".";
-        test.record(text + (isLate && !isRefused ? " The reply does not arrive now." : ""));
+        Text text = Text.of(
+                "shard-spec.neighbour-replies", request.to(), describe(request), request.from(), describe(reply));
+        test.record(isLate && !isRefused ? Text.sentences(text, Text.of("shard-spec.reply-delayed")) : text);
         ScriptedPeer server = neighbour.server(request.to());
         if (countsConfirmations && reply instanceof DeleteReply delete && delete.getError() == TransferError.OK) {
             confirmations.merge(request.payload(), 1, Integer::sum);
@@ -321,30 +329,30 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
-    static String describe(Message request) {
+    static Text describe(Message request) {
         if (request.methodName().equals("Pull")) {
             PullRequest pull = request.parse(PullRequest.parser());
-            return "Pull for bucket " + pull.getBucket() + " (version " + pull.getVersion() + ")";
+            return Text.of("shard-spec.pull", pull.getBucket(), pull.getVersion());
         } else if (request.methodName().equals("Delete")) {
             DeleteRequest delete = request.parse(DeleteRequest.parser());
-            return "Delete for bucket " + delete.getBucket() + " (version " + delete.getVersion() + ")";
+            return Text.of("shard-spec.delete", delete.getBucket(), delete.getVersion());
         }
-        return request.methodName();
+        return Text.verbatim(request.methodName());
     }
 
-    private static String describe(MessageLite reply) {
+    private static Text describe(MessageLite reply) {
         if (reply instanceof PullReply pull) {
             return pull.getError() != TransferError.OK
-                    ? pull.getError().name()
-                    : pull.getChunk().getDone() ? "the last chunk" : "a chunk";
+                    ? Text.verbatim(pull.getError())
+                    : pull.getChunk().getDone() ? Text.of("shard-spec.last-chunk") : Text.of("shard-spec.chunk");
         }
-        return reply instanceof DeleteReply delete ? delete.getError().name() : "REFUSED";
+        return Text.verbatim(reply instanceof DeleteReply delete ? delete.getError() : TransferError.REFUSED);
     }
 
     void deliverLateReply(Pick which) {
         if (!lateReplies.isEmpty()) {
             LateReply late = which.removeFrom(lateReplies);
-            test.record("A late reply arrives: " + late.text());
+            test.record(Text.of("shard-spec.late-reply", late.text()));
             late.peer().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
             test.run(2 * MILLI);
         }

@@ -14,6 +14,7 @@ import io.multiraft.grader.spec.GroupUnderTest.Server;
 import io.multiraft.grader.spec.ShardStep.AdvanceNeighbour;
 import io.multiraft.grader.spec.ShardStep.Command;
 import io.multiraft.grader.spec.ShardStep.Retry;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
@@ -93,7 +94,7 @@ final class ScriptedShardClients {
     private BucketCommand newCommand(Client client, Operation operation, String key, String value) {
         BucketCommand command = new BucketCommand(client.id, ++client.lastSequence, operation, key, value);
         client.last = Optional.of(command);
-        judge.learn(command);
+        judge.commands().learn(command);
         return command;
     }
 
@@ -108,8 +109,8 @@ final class ScriptedShardClients {
                 .setConfigVersion(history.size() - 1)
                 .build();
         if (command.clientId() != examiner.id) {
-            test.record("A client sends " + server.address() + " " + command + " (bucket "
-                    + keys.bucketOf(command.key()) + ").");
+            test.record(
+                    Text.of("shard-spec.client-sends", server.address(), command.text(), keys.bucketOf(command.key())));
         }
         clientEndpoint.send(server.address(), ShardKvServiceGrpc.getDoCommandMethod(), request);
     }
@@ -117,9 +118,12 @@ final class ScriptedShardClients {
     private void recordReply(Message reply) {
         ShardRequest request = reply.request().parse(ShardRequest.parser());
         if (request.getClientId() != examiner.id) {
-            test.record(
-                    reply.from() + " replies " + reply.parse(KvReply.parser()).getError() + " to command "
-                            + request.getSequence() + " of client " + request.getClientId() + ".");
+            test.record(Text.of(
+                    "shard-spec.replies-to-client",
+                    reply.from(),
+                    reply.parse(KvReply.parser()).getError(),
+                    request.getSequence(),
+                    request.getClientId()));
         }
     }
 
@@ -139,8 +143,8 @@ final class ScriptedShardClients {
                         .containsKey(keys.bucketOf(last.get().key())))
                 .findFirst();
         if (owner.isPresent() && step.prefersNeighbour()) {
-            test.record("A client repeats " + last.get() + " at group "
-                    + owner.get().gid() + ".");
+            test.record(Text.of(
+                    "shard-spec.client-repeats", last.get().text(), owner.get().gid()));
             execute(owner.get(), last.get());
         } else {
             send(last.get(), receiver(step.server()));
@@ -177,7 +181,7 @@ final class ScriptedShardClients {
     }
 
     private void executeNew(NeighbourGroup neighbour, BucketCommand command) {
-        test.record("Group " + neighbour.gid() + " executes " + command + ".");
+        test.record(Text.of("shard-spec.neighbour-executes", neighbour.gid(), command.text()));
         execute(neighbour, command);
     }
 
@@ -185,7 +189,7 @@ final class ScriptedShardClients {
         int bucket = keys.bucketOf(command.key());
         if (!ShardSpecification.isDuplicate(neighbour.state().servedBuckets().get(bucket), command)) {
             neighbour.become(ShardSpecification.execute(neighbour.state(), bucket, command));
-            judge.executedElsewhere(command);
+            judge.commands().executedElsewhere(command);
         }
     }
 
@@ -194,7 +198,7 @@ final class ScriptedShardClients {
     /** The first write to a bucket shows its whole content to the judge. */
     void useAllBuckets() {
         if (!judge.state().servedBuckets().isEmpty()) {
-            test.record("A client reads and writes a key in each bucket that group 1 serves.");
+            test.record(Text.of("shard-spec.all-buckets-used"));
         }
         for (int bucket : judge.state().servedBuckets().keySet()) {
             String key = keys.inBucket(bucket).get(0);
@@ -208,14 +212,14 @@ final class ScriptedShardClients {
     void writeLargeValue() {
         int bucket = varyingPick().below(keys.bucketCount());
         String value = SimRandom.of(valueCount).nextLetters(GarbageChecker.LARGE_VALUE_BYTES);
-        test.record("A client writes a value of " + value.length() + " bytes to bucket " + bucket + ".");
+        test.record(Text.of("shard-spec.large-value", value.length(), bucket));
         sendAsExaminer(Operation.PUT, keys.inBucket(bucket).get(1), value);
         test.run(10 * MILLI);
     }
 
     private void sendAsExaminer(Operation operation, String key, String value) {
         BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
-        judge.learn(command);
+        judge.commands().learn(command);
         send(command, group.leader());
     }
 }

@@ -6,8 +6,10 @@ import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.harness.ShardHarness;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.KvCommand;
@@ -115,7 +117,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     private static Group group(long gid, List<Address> servers) {
-        return new Group("group " + gid, servers.stream().map(Address::text).toList());
+        return new Group(gid, servers.stream().map(Address::text).toList());
     }
 
     @Override
@@ -183,7 +185,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
                 && received.get(0).micros() <= micros
                 && groupFor(command).isEmpty()
                 && countConfigsSince(micros) == 0;
-        return hadNoGroup ? "bucket " + bucketOf(command) + " has no group" : "";
+        return hadNoGroup ? ShardHarness.noGroupReason(bucketOf(command)) : "";
     }
 
     // ---- for the test -----------------------------------------------------------------------------------------------
@@ -201,16 +203,22 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     @Override
-    public Optional<String> change(ClientStep.ClusterChange change) {
+    public Optional<Text> change(ClientStep.ClusterChange change) {
         if (change instanceof ClientStep.ToggleConfigServers) {
             configServersAreDown = !configServersAreDown;
-            return Optional.of("The config servers " + (configServersAreDown ? "crash." : "run again."));
+            return Optional.of(
+                    configServersAreDown
+                            ? Text.of("shard-spec.config-servers-crash")
+                            : Text.of("shard-spec.config-servers-return"));
         }
         if (change instanceof ClientStep.ReplaceServers) {
             groups = groups.equals(GROUPS) ? withReplacementServers() : GROUPS;
             history.add(new Config(latest().version() + 1, latest().buckets(), groups));
-            return Optional.of("In version " + latest().version() + " of the configuration, group " + LAST_GID
-                    + " consists of " + groups.get(LAST_GID).get(0) + ".");
+            return Optional.of(Text.of(
+                    "shard-spec.servers-replaced",
+                    latest().version(),
+                    LAST_GID,
+                    groups.get(LAST_GID).get(0)));
         }
         List<Long> gids = new ArrayList<>(groups.keySet());
         gids.add(Config.UNASSIGNED);
@@ -220,9 +228,11 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         List<Long> owners = new ArrayList<>(latest().buckets());
         owners.set(bucket, gid);
         history.add(new Config(latest().version() + 1, owners, groups));
-        return Optional.of("In version " + latest().version() + " of the configuration, bucket " + bucket
-                + " belongs to "
-                + (gid == Config.UNASSIGNED ? "no group." : "group " + gid + "."));
+        long version = latest().version();
+        return Optional.of(
+                gid == Config.UNASSIGNED
+                        ? Text.of("shard-spec.bucket-unassigned", version, bucket)
+                        : Text.of("shard-spec.bucket-assigned", version, bucket, gid));
     }
 
     @Override
@@ -280,7 +290,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
             query.onResult()
                     .accept(
                             configServersAreDown
-                                    ? new ConfigResult.GaveUp("no config server has replied")
+                                    ? new ConfigResult.GaveUp(Text.format("shard-spec.no-config-server"))
                                     : find(query.command().getQuery().getVersion()));
         }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** The state of a {@link ScriptedReplica}. A session consists of a sequence number and the reply to that command. */
 final class ScriptedState implements State {
     private static final String RECORDS = "records";
-    private static final String SESSIONS = "sessions of ";
+    private static final String SESSIONS = "sessions/";
 
     private MemoryStorage storage;
     private int openCursors;

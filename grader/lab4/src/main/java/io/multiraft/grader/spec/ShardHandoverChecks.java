@@ -1,19 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.Property.AVAILABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.spec.ShardModelTest.SECOND;
 
 import io.multiraft.config.Config;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.spec.ShardStep.Answer;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Checks after the last step that all groups receive their buckets, and that each request gets a reply. */
-final class ShardHandoverChecks {
+record ShardHandoverChecks(
+        ShardModelTest test,
+        ShardTestProfile profile,
+        GroupUnderTest group,
+        ShardJudge judge,
+        List<Config> history,
+        LastConfigQueries lastConfigQueries,
+        ScriptedNeighbours neighbours) {
     /** How soon all groups must serve all of their buckets after the last fault. */
     private static final long SETTLE_TIMEOUT = 15 * SECOND;
 
@@ -26,33 +38,6 @@ final class ShardHandoverChecks {
     /** How soon a group adopts a new configuration. */
     private static final long CONFIG_TIME = 220 * MILLI;
 
-    private final ShardModelTest test;
-    private final ShardTestProfile profile;
-    private final GroupUnderTest group;
-    private final ShardJudge judge;
-    private final List<Config> history;
-    private final LastConfigQueries lastConfigQueries;
-    private final ScriptedNeighbours scriptedNeighbours;
-    private final List<NeighbourGroup> neighbours;
-
-    ShardHandoverChecks(
-            ShardModelTest test,
-            ShardTestProfile profile,
-            GroupUnderTest group,
-            ShardJudge judge,
-            List<Config> history,
-            LastConfigQueries lastConfigQueries,
-            ScriptedNeighbours scriptedNeighbours) {
-        this.test = test;
-        this.profile = profile;
-        this.group = group;
-        this.judge = judge;
-        this.history = history;
-        this.lastConfigQueries = lastConfigQueries;
-        this.scriptedNeighbours = scriptedNeighbours;
-        this.neighbours = scriptedNeighbours.groups();
-    }
-
     /** Each request must get a reply. Otherwise, its sender waits until the timeout. */
     void awaitReplies() {
         if (!judge.requestsWithoutReply().isEmpty()) {
@@ -60,9 +45,15 @@ final class ShardHandoverChecks {
         }
         judge.requestsWithoutReply().stream().findFirst().ifPresent(request -> {
             throw new Violation(
-                    Property.LIVENESS,
-                    request.to() + " has not replied to the " + ScriptedNeighbours.describe(request) + " of "
-                            + request.from() + " within " + REPLY_TIMEOUT / SECOND + " s");
+                    LIVENESS,
+                    Text.of(
+                            "shard-spec.no-reply",
+                            request.to(),
+                            ScriptedNeighbours.describe(request),
+                            request.from(),
+                            REPLY_TIMEOUT / SECOND,
+                            request.methodName(),
+                            request.sentEvent()));
         });
     }
 
@@ -70,14 +61,15 @@ final class ShardHandoverChecks {
     void awaitBucketsFrom(NeighbourGroup neighbour) {
         long start = test.nowMicros();
         while (test.nowMicros() < start + CONFIG_TIME || isWaitingFor(neighbour)) {
-            Violation.unless(
+            require(
                     test.nowMicros() < start + MOVED_BUCKET_TIMEOUT,
-                    Property.AVAILABILITY,
-                    () -> "Group " + neighbour.gid() + " has replied to all requests for "
-                            + MOVED_BUCKET_TIMEOUT / SECOND + " s, but group 1 does not serve all buckets that group "
-                            + neighbour.gid() + " has for it. Group 1 does not yet serve buckets "
-                            + judge.state().awaitedHandovers().keySet());
-            scriptedNeighbours.replyToRequests(neighbour, Answer.chunksOf(3));
+                    AVAILABILITY,
+                    () -> Text.of(
+                            "shard-spec.available-buckets-not-served",
+                            neighbour.gid(),
+                            MOVED_BUCKET_TIMEOUT / SECOND,
+                            Text.list(judge.state().awaitedHandovers().keySet())));
+            neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             test.run(2 * MILLI);
         }
     }
@@ -89,7 +81,7 @@ final class ShardHandoverChecks {
 
     private boolean isSettled() {
         return isSettled(judge.state())
-                && neighbours.stream().allMatch(neighbour -> isSettled(neighbour.state()))
+                && neighbours.groups().stream().allMatch(neighbour -> isSettled(neighbour.state()))
                 && (!profile.hasMigration() || hasAppliedLog());
     }
 
@@ -112,59 +104,48 @@ final class ShardHandoverChecks {
     void awaitSettled() {
         long end = test.nowMicros() + SETTLE_TIMEOUT;
         for (int round = 0; !isSettled(); round++) {
-            Violation.unless(test.nowMicros() < end, Property.LIVENESS, this::describeStall);
-            for (NeighbourGroup neighbour : neighbours) {
+            require(test.nowMicros() < end, LIVENESS, this::describeStall);
+            for (NeighbourGroup neighbour : neighbours.groups()) {
                 while (neighbour.adoptNext(history)) {
-                    neighbours.forEach(neighbour::pullFrom);
+                    neighbours.groups().forEach(neighbour::pullFrom);
                 }
-                neighbours.forEach(neighbour::pullFrom);
-                scriptedNeighbours.replyToRequests(neighbour, Answer.chunksOf(1 + new Pick(round).below(3)));
-                scriptedNeighbours.pull(neighbour, new Pick(round).from(group.servers()));
+                neighbours.groups().forEach(neighbour::pullFrom);
+                neighbours.replyToRequests(neighbour, Answer.chunksOf(1 + new Pick(round).below(3)));
+                neighbours.pull(neighbour, new Pick(round).from(group.servers()));
             }
             test.run(2 * MILLI);
         }
     }
 
-    private String describeStall() {
+    private Text describeStall() {
         GroupModel state = judge.state();
-        StringBuilder facts = new StringBuilder("All servers have been running and the other groups replying for "
-                + SETTLE_TIMEOUT / SECOND
-                + " s, but not all groups are ready. The latest configuration is version " + (history.size() - 1)
-                + ", group 1 is at version " + state.version() + ".");
-        if (state.version() < history.size() - 1 && state.awaitedHandovers().isEmpty()) {
-            facts.append(lastConfigQueries.explainDelay(group.addresses()));
+        long latest = history.size() - 1L;
+        boolean lacksConfig =
+                state.version() < latest && state.awaitedHandovers().isEmpty();
+        List<Text> facts = new ArrayList<>();
+        facts.add(Text.of("shard-spec.not-settled", SETTLE_TIMEOUT / SECOND, latest, state.version(), lacksConfig));
+        if (lacksConfig) {
+            facts.add(lastConfigQueries.explainDelay(group.addresses()));
         }
-        state.awaitedHandovers()
-                .forEach((bucket, handover) -> facts.append(" Group 1 does not yet serve bucket ")
-                        .append(bucket)
-                        .append(", which its previous owner lost with version ")
-                        .append(handover.version())
-                        .append('.'));
-        group.servers().stream()
-                .filter(server -> profile.hasMigration()
-                        && !server.isLagging()
-                        && server.replica().appliedIndex() < group.log().lastIndex())
-                .forEach(server -> facts.append(' ')
-                        .append(server.address())
-                        .append(" has applied only the entries up to index ")
-                        .append(server.replica().appliedIndex())
-                        .append(", but the log of group 1 ends at index ")
-                        .append(group.log().lastIndex())
-                        .append('.'));
+        for (Handover handover : state.awaitedHandovers().values()) {
+            facts.add(Text.of("shard-spec.group-waits", handover.bucket(), handover.version()));
+        }
         if (profile.hasMigration() && !hasAppliedLog()) {
-            facts.append(" A leader commits entries of earlier terms only with an entry of its own term."
-                    + " This test uses a Raft that appends no entry after an election.");
+            long last = group.log().lastIndex();
+            for (GroupUnderTest.Server server : group.servers()) {
+                long applied = server.replica().appliedIndex();
+                if (!server.isLagging() && applied < last) {
+                    facts.add(Text.of("shard-spec.log-not-applied", server, applied, last));
+                }
+            }
+            facts.add(Text.of("shard-spec.needs-own-entry"));
         }
-        neighbours.forEach(neighbour -> neighbour
-                .state()
-                .awaitedHandovers()
-                .forEach((bucket, handover) -> facts.append(" Group ")
-                        .append(neighbour.gid())
-                        .append(" waits for bucket ")
-                        .append(bucket)
-                        .append(", which its previous owner lost with version ")
-                        .append(handover.version())
-                        .append('.')));
-        return facts.toString();
+        for (NeighbourGroup neighbour : neighbours.groups()) {
+            for (Handover handover : neighbour.state().awaitedHandovers().values()) {
+                facts.add(
+                        Text.of("shard-spec.neighbour-waits", neighbour.gid(), handover.bucket(), handover.version()));
+            }
+        }
+        return Text.sentences(facts);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.config.Config;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.load.Implementations;
@@ -12,6 +11,7 @@ import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardOptions;
@@ -174,11 +174,10 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         Server next = step.server().from(group.servers());
         long uncommitted = group.log().lastIndex() - group.log().commitIndex();
         long kept = step.keptEntries().below((int) uncommitted + 1);
-        record(next.address() + " becomes the leader of group 1"
-                + (uncommitted == kept
-                        ? ""
-                        : ", and its log loses " + Quantity.of(uncommitted - kept, "uncommitted entry"))
-                + (step.previousKnows() ? "." : ". The previous leader does not know this yet."));
+        Text change = uncommitted == kept
+                ? Text.of("shard-spec.new-leader", next)
+                : Text.of("shard-spec.new-leader-loses", next, uncommitted - kept);
+        record(step.previousKnows() ? change : Text.sentences(change, Text.of("shard-spec.previous-leader-unaware")));
         group.changeLeader(next, kept, step.previousKnows());
         run(MILLI);
     }
@@ -188,7 +187,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
      * an outdated state, and the group must check them again when it executes them.
      */
     private void electLaggingServer(Server server, boolean mayPull) {
-        record(server.address() + " becomes the leader of group 1, but does not apply its log yet.");
+        record(Text.of("shard-spec.lagging-leader", server));
         group.changeLeader(server, group.log().lastIndex(), true);
         group.setLagging(server, true);
         run(MILLI);
@@ -197,14 +196,14 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             waitFor(ShardStep.Wait.FOR_CONFIG_POLL.millis());
             neighbours.forEach(neighbour -> scriptedNeighbours.replyToOutdatedPulls(neighbour, server));
         }
-        record(server.address() + " applies all missing entries.");
+        record(Text.of("shard-spec.catches-up", server));
         group.setLagging(server, false);
         run(2 * MILLI);
     }
 
     private void delayCommits() {
         boolean delayed = !group.areCommitsDelayed();
-        record(delayed ? "From now on, group 1 commits no entries." : "Group 1 commits entries again.");
+        record(delayed ? Text.of("shard-spec.commits-stop") : Text.of("shard-spec.commits-resume"));
         group.delayCommits(delayed);
         run(2 * MILLI);
     }
@@ -212,14 +211,15 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private void lag(ShardStep.ToggleLag step) {
         Server server = step.server().from(group.servers());
         if (server.isLagging()) {
-            boolean snapshot = step.catchesUpWithSnapshot();
-            record(server.address() + (snapshot ? " receives a snapshot." : " applies all missing entries."));
-            if (snapshot) {
+            if (step.catchesUpWithSnapshot()) {
+                record(Text.of("shard-spec.receives-snapshot", server));
                 group.installSnapshot(server);
+            } else {
+                record(Text.of("shard-spec.catches-up", server));
             }
             group.setLagging(server, false);
         } else if (server != group.leader()) {
-            record(server.address() + " falls behind: it applies no entries.");
+            record(Text.of("shard-spec.lags", server));
             group.setLagging(server, true);
         }
         run(2 * MILLI);
@@ -228,12 +228,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private void restart(ShardStep.Restart step) {
         List<Server> restarted =
                 step.server().map(pick -> List.of(pick.from(group.servers()))).orElse(group.servers());
-        record(String.join(
-                        ", ",
-                        restarted.stream()
-                                .map(server -> server.address().text())
-                                .toList())
-                + (restarted.size() == 1 ? " restarts." : " restart."));
+        List<Address> addresses = restarted.stream().map(Server::address).toList();
+        record(Text.of("shard-spec.restart", Text.list(addresses), addresses.size()));
         restarted.forEach(server -> group.restart(server, step.reappliedEntries()));
         run(MILLI);
     }
@@ -246,8 +242,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 new ShardHandoverChecks(this, profile, group, judge, history, lastConfigQueries, scriptedNeighbours);
         ShardDeletionChecks deletions = new ShardDeletionChecks(this, group, judge, scriptedNeighbours);
         scriptedNeighbours.omitRepetitions();
-        record("Now the test checks whether all groups receive their buckets. It no longer delays commits or servers,"
-                + " and " + group.leader().address() + " becomes the leader of a new term.");
+        record(Text.of("shard-spec.final-checks", group.leader().address()));
         group.servers().forEach(server -> group.setLagging(server, false));
         group.delayCommits(false);
         group.changeLeader(group.leader(), group.log().lastIndex(), true);
@@ -289,14 +284,14 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 .findFirst()
                 .orElseThrow();
         if (profile.hasDeletion()) {
-            record(follower.address() + " falls behind: it applies no entries.");
+            record(Text.of("shard-spec.lags", follower));
         }
         group.setLagging(follower, profile.hasDeletion());
         administrator.keepOnly(2);
         handovers.awaitSettled();
         if (profile.hasDeletion()) {
             neighbours.forEach(neighbour -> scriptedNeighbours.delete(neighbour, follower));
-            record(follower.address() + " applies all missing entries.");
+            record(Text.of("shard-spec.catches-up", follower));
             group.setLagging(follower, false);
         }
     }

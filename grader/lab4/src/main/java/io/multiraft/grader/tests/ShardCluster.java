@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static io.multiraft.grader.check.Property.CONFIG_HISTORY;
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
 import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
 
@@ -13,7 +18,6 @@ import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
@@ -167,11 +171,10 @@ public final class ShardCluster extends SystemUnderTest {
     private void execute(ConfigCommand command) {
         long knownVersion = system.configs().latestVersion();
         ConfigResult result = system.executeAndWait(command);
-        expect(
+        require(
                 result instanceof ConfigResult.Changed changed && changed.version() > knownVersion,
-                Property.PROTOCOL,
-                () -> "A valid command to the config servers must create a new version, but the result was "
-                        + ResultText.of(result));
+                PROTOCOL,
+                () -> Text.of("shard.no-new-version", ResultText.of(result)));
         long version = ((ConfigResult.Changed) result).version();
         ConfigHistoryChecker.checkTransition(config(version - 1), command, config(version));
     }
@@ -185,8 +188,7 @@ public final class ShardCluster extends SystemUnderTest {
         }
         return system.configs()
                 .get(version)
-                .orElseThrow(() ->
-                        new Violation(Property.CONFIG_HISTORY, "The config servers do not return version " + version));
+                .orElseThrow(() -> new Violation(CONFIG_HISTORY, Text.of("shard.version-not-returned", version)));
     }
 
     // ---- clients ----------------------------------------------------------------------------------------------------
@@ -215,7 +217,7 @@ public final class ShardCluster extends SystemUnderTest {
                 clientCount,
                 address,
                 caller,
-                key -> "key " + key.toStringUtf8() + " in bucket " + bucketOf(key));
+                key -> Text.of("shard.key-in-bucket", key.toStringUtf8(), bucketOf(key)));
     }
 
     /** A new client of the grader for single requests: the test sends each one itself, outside of the history. */
@@ -319,12 +321,17 @@ public final class ShardCluster extends SystemUnderTest {
      * Fails the run unless all recorded writes can be read and the history is linearizable. A client of the grader
      * repeats each read, because {@code client} may remember what it has written.
      */
-    public void expectAllWrites(StoreClient client, String why) {
-        Property property = latestConfig().version() > 1 ? Property.HANDOVER : Property.LINEARIZABILITY;
+    public void expectAllWrites(StoreClient client, Text why) {
+        Property property = latestConfig().version() > 1 ? HANDOVER : LINEARIZABILITY;
         for (StoreClient reader : List.of(client, retryingClient())) {
             expectedValues.forEach((key, value) -> reader.expectValue(key, value, property, why));
         }
         historyChecker.checkLinearizable();
+    }
+
+    /** Like the method above, with words that are not in the catalogue. */
+    public void expectAllWrites(StoreClient client, String why) {
+        expectAllWrites(client, Text.verbatim(why));
     }
 
     /** The group that executed the write of {@code value} to {@code key}; empty if none has. */
@@ -345,17 +352,20 @@ public final class ShardCluster extends SystemUnderTest {
     // ---- migration --------------------------------------------------------------------------------------------------
 
     /** Waits until all groups serve what they own in the latest configuration; {@code why} completes "because …". */
-    public void awaitSettled(String why) {
+    public void awaitSettled(Text why) {
         if (!isSettledWithin(SETTLE_TIMEOUT)) {
-            throw system.stallViolation(
-                    "All running groups must adopt the latest configuration and serve all buckets that they own within "
-                            + SETTLE_TIMEOUT.toSeconds() + " s, because " + why + ".");
+            throw system.stallViolation(Text.of("shard.not-settled", SETTLE_TIMEOUT.toSeconds(), why));
         }
+    }
+
+    /** Like the method above, with words that are not in the catalogue. */
+    public void awaitSettled(String why) {
+        awaitSettled(Text.verbatim(why));
     }
 
     /** Waits until all groups serve what they own in the latest configuration. There must be no faults. */
     public void awaitSettled() {
-        awaitSettled("all servers are running and can reach each other");
+        awaitSettled(Text.of("shard.no-faults"));
     }
 
     /** Whether all groups serve what they own in the latest configuration, now or within {@code timeout}. */
@@ -385,36 +395,41 @@ public final class ShardCluster extends SystemUnderTest {
 
     @Override
     Text explainStall() {
-        return Text.verbatim(oldExplainStall());
+        return state();
     }
 
-    private String oldExplainStall() {
-        return describeState();
-    }
-
-    /** The migration status of all groups, as text for messages. */
-    public String describeState() {
+    /** The migration status of all groups, in sentences. */
+    public Text state() {
         system.queryStatus();
         return system.describeGroups();
+    }
+
+    /** The words of {@link #state}. */
+    public String describeState() {
+        return state().toString();
     }
 
     // ---- deletion ---------------------------------------------------------------------------------------------------
 
     /** Waits until no group stores data of buckets that it does not own; {@code why} completes "because …". */
-    public void expectHandedOverDataDeleted(String why) {
+    public void expectHandedOverDataDeleted(Text why) {
         long deadline = simulation.nowMicros() + DELETION_TIMEOUT.toNanos() / 1_000;
         while (findGarbage().isPresent() && simulation.nowMicros() < deadline) {
             runMillis(POLL_INTERVAL.toMillis());
         }
-        Optional<String> garbage = findGarbage();
-        expect(
+        Optional<Text> garbage = findGarbage();
+        require(
                 garbage.isEmpty(),
-                Property.SIZE_BUDGET,
-                () -> "A previous owner must delete a bucket within " + DELETION_TIMEOUT.toSeconds()
-                        + " s after the handover, because " + why + ", but " + garbage.orElse(""));
+                SIZE_BUDGET,
+                () -> Text.of("shard.not-deleted", DELETION_TIMEOUT.toSeconds(), why, garbage.orElseThrow()));
     }
 
-    private Optional<String> findGarbage() {
+    /** Like the method above, with words that are not in the catalogue. */
+    public void expectHandedOverDataDeleted(String why) {
+        expectHandedOverDataDeleted(Text.verbatim(why));
+    }
+
+    private Optional<Text> findGarbage() {
         return garbageChecker
                 .findGarbage(
                         groups.keySet(),
@@ -425,7 +440,7 @@ public final class ShardCluster extends SystemUnderTest {
                 .or(system.handoverOracle()::findMissingDelete);
     }
 
-    private Optional<String> findOversizedStorage() {
+    private Optional<Text> findOversizedStorage() {
         for (Map.Entry<Long, ServerGroup> group : groups.entrySet()) {
             List<Integer> buckets = bucketsOf(group.getKey());
             long valueBytes = valueBytesIn(buckets);
@@ -433,12 +448,17 @@ public final class ShardCluster extends SystemUnderTest {
             for (Address server : group.getValue().members) {
                 long stored = system.dataBytes(server);
                 if (stored > limit) {
-                    return Optional.of(server + " stores " + stored + " bytes of data. Its group owns "
-                            + (buckets.isEmpty()
-                                    ? "no bucket"
-                                    : Quantity.of(buckets.size(), "bucket") + " with " + valueBytes
-                                            + " bytes of values")
-                            + ", so the limit is " + limit + " bytes");
+                    return Optional.of(
+                            buckets.isEmpty()
+                                    ? Text.of("shard.too-much-without-buckets", server, stored, limit, group.getKey())
+                                    : Text.of(
+                                            "shard.too-much-data",
+                                            server,
+                                            stored,
+                                            buckets.size(),
+                                            valueBytes,
+                                            limit,
+                                            group.getKey()));
                 }
             }
         }

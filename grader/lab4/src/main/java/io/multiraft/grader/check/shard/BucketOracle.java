@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import static io.multiraft.grader.check.Property.DETERMINISM;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ExecutedWrite;
+import io.multiraft.grader.harness.ExecutedWrite.StoredValue;
 import io.multiraft.grader.harness.TrackedKeys;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
@@ -27,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Checks that no write is lost, repeated, or executed by the wrong group while buckets move. The oracle sees every
@@ -50,19 +60,23 @@ public final class BucketOracle implements Observer {
      * @param configVersion a version in which the group owned the bucket; 0 until the ownership has been checked
      */
     private record AppliedWrite(long gid, SimNode server, long index, long configVersion) {
-        @Override
-        public String toString() {
-            return "group " + gid + " (" + server + ", index " + index + ")";
+        Text text() {
+            return Text.of("shard.applied-write", gid, server, index);
         }
     }
 
     /** The writes to a bucket so far. */
     private static final class BucketHistory {
         private Optional<AppliedWrite> lastWrite = Optional.empty();
-        private final Map<ByteString, ExecutedWrite.StoredValue> content = new HashMap<>();
+        private final Map<ByteString, StoredValue> content = new HashMap<>();
         private final Map<ByteString, AppliedWrite> lastWriteByKey = new HashMap<>();
         /** By gid: the version of the latest handover for which a server of this group has sent a chunk. */
         private final Map<Long, Long> sentVersionByGroup = new HashMap<>();
+
+        /** The last write, unless group {@code gid} has executed it. */
+        Optional<AppliedWrite> lastWriteOutside(long gid) {
+            return lastWrite.filter(last -> last.gid() != gid);
+        }
     }
 
     /** The write that a server executed when it applied an entry; empty if it executed none. */
@@ -175,34 +189,35 @@ public final class BucketOracle implements Observer {
         if (!hasUniqueValue(command) || reply.parse(KvReply.parser()).getError() != ErrorCode.OK) {
             return;
         }
-        AppliedWrite write = requireExecuted(reply.from(), "replied OK to", command);
+        AppliedWrite write = requireExecuted(
+                command, () -> Text.of("shard.ok-without-execution", reply.from(), describe(command), gid));
         int bucketId = keys.bucketOf(command.getKey());
-        Violation.unless(
+        require(
                 write.gid() == gid
                         || buckets.get(bucketId).sentVersionByGroup.getOrDefault(write.gid(), 0L)
                                 > write.configVersion(),
-                Property.SINGLE_OWNER,
-                Property.HANDOVER,
-                () -> reply.from() + " of group " + gid + " replied OK to " + describe(command) + ". But " + write
-                        + " executed this command, and has not sent a chunk of bucket " + bucketId + " since then. "
-                        + configs.describeOwners(bucketId, write.configVersion()));
+                SINGLE_OWNER,
+                HANDOVER,
+                () -> Text.of(
+                        "shard.acknowledged-by-other-group",
+                        reply.from(),
+                        gid,
+                        describe(command),
+                        write.text(),
+                        bucketId,
+                        configs.describeOwners(bucketId, write.configVersion())));
     }
 
     /** Checks the result that a client under test reports. It may report Done without having received OK. */
     public void checkResult(Address client, KvCommand command, KvResult result) {
         if (result instanceof KvResult.Done && hasUniqueValue(command)) {
-            requireExecuted(client, "reported the result Done for", command);
+            requireExecuted(command, () -> Text.of("shard.done-without-execution", client, describe(command)));
         }
     }
 
-    private AppliedWrite requireExecuted(Address node, String action, KvCommand command) {
+    private AppliedWrite requireExecuted(KvCommand command, Supplier<Text> facts) {
         AppliedWrite write = writes.get(new WrittenValue(command.getKey(), command.getValue()));
-        Violation.unless(
-                write != null,
-                Property.LINEARIZABILITY,
-                Property.EXACTLY_ONCE,
-                () -> node + " " + action + " " + describe(command)
-                        + ", but no server has executed this command with the store of lab 2.");
+        require(write != null, LINEARIZABILITY, EXACTLY_ONCE, facts);
         return write;
     }
 
@@ -221,10 +236,7 @@ public final class BucketOracle implements Observer {
     private void recordExecution(SimNode node, long gid, ExecutedWrite execution) {
         CurrentEntry entry = currentEntries.get(node.address());
         if (entry == null) {
-            throw new Violation(
-                    Property.PROTOCOL,
-                    node + " executed " + describe(execution.command())
-                            + " although it was not applying an entry of its log.");
+            throw new Violation(PROTOCOL, Text.of("shard.executed-outside-log", node, describe(execution.command())));
         }
         boolean isFirst =
                 !firstResults.computeIfAbsent(gid, key -> new HashMap<>()).containsKey(entry.index);
@@ -246,22 +258,23 @@ public final class BucketOracle implements Observer {
                 firstResults.computeIfAbsent(gid, key -> new HashMap<>()).putIfAbsent(entry.index, result);
         if (first != null && !first.agreesWith(result)) {
             throw new Violation(
-                    Property.DETERMINISM,
-                    Property.SINGLE_OWNER,
+                    DETERMINISM,
+                    SINGLE_OWNER,
                     first.server().equals(node)
-                            ? node + " applied entry " + entry.index + " of its log differently after a restart. Before"
-                                    + " the restart, " + describe(first) + ". Now " + describe(result) + "."
-                            : "The servers of group " + gid + " applied entry " + entry.index
-                                    + " of their log differently: " + describe(first) + ", " + describe(result) + ".");
+                            ? Text.of(
+                                    "shard.differs-after-restart", node, entry.index, describe(first), describe(result))
+                            : Text.of("shard.servers-differ", gid, entry.index, describe(first), describe(result)));
         }
     }
 
-    private static String describe(EntryResult result) {
-        return result.server()
-                + result.execution()
-                        .map(execution -> " executed " + describe(execution.command()) + " and found "
-                                + describe(execution.before()))
-                        .orElse(" executed nothing");
+    private static Text describe(EntryResult result) {
+        return result.execution()
+                .map(write -> Text.of(
+                        "shard.executed-and-found",
+                        result.server(),
+                        describe(write.command()),
+                        describe(write.before())))
+                .orElse(Text.of("shard.executed-nothing", result.server()));
     }
 
     // ---- checks of a write ------------------------------------------------------------------------------------------
@@ -285,11 +298,14 @@ public final class BucketOracle implements Observer {
         AppliedWrite earlier = writes.get(new WrittenValue(command.getKey(), command.getValue()));
         if (earlier != null) {
             throw new Violation(
-                    Property.EXACTLY_ONCE,
-                    Property.LINEARIZABILITY,
-                    describe(command) + " took effect twice: in " + earlier + " and in " + write
-                            + ". A command must take effect only once, even if the client sends it several times. "
-                            + configs.describeOwners(bucketId, configs.latestVersion()));
+                    EXACTLY_ONCE,
+                    LINEARIZABILITY,
+                    Text.of(
+                            "shard.executed-twice",
+                            describe(command),
+                            earlier.text(),
+                            write.text(),
+                            configs.describeOwners(bucketId, configs.latestVersion())));
         }
     }
 
@@ -305,82 +321,72 @@ public final class BucketOracle implements Observer {
                 : configs.firstVersionWithOwner(Math.max(lastVersion, sentVersion), bucketId, write.gid());
         if (version.isEmpty()) {
             throw new Violation(
-                    Property.SINGLE_OWNER,
-                    Property.LINEARIZABILITY,
-                    write + " executed " + describe(command) + " on bucket " + bucketId
-                            + ", which the group did not own."
-                            + explainLostOwnership(write, bucket, sentVersion) + " "
-                            + configs.describeOwners(bucketId, Math.max(lastVersion, sentVersion)));
+                    SINGLE_OWNER,
+                    LINEARIZABILITY,
+                    Text.sentences(
+                            Text.of("shard.executed-by-other-group", write.text(), describe(command), bucketId),
+                            explainLostOwnership(write, bucket, sentVersion),
+                            configs.describeOwners(bucketId, Math.max(lastVersion, sentVersion))));
         }
-        boolean moved = bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid();
-        handovers += moved ? 1 : 0;
+        handovers += bucket.lastWriteOutside(write.gid()).isPresent() ? 1 : 0;
         return new AppliedWrite(write.gid(), write.server(), write.index(), version.get());
     }
 
-    private static String explainLostOwnership(AppliedWrite write, BucketHistory bucket, long sentVersion) {
-        if (bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid()) {
-            return " Before that, " + bucket.lastWrite.get()
-                    + " had written to the bucket. That group owned it in version "
-                    + bucket.lastWrite.get().configVersion() + ".";
-        }
-        return sentVersion > 0
-                ? " The group had already sent a chunk of the bucket for version " + sentVersion + "."
-                : "";
+    private static Text explainLostOwnership(AppliedWrite write, BucketHistory bucket, long sentVersion) {
+        return bucket.lastWriteOutside(write.gid())
+                .map(last -> Text.of("shard.written-elsewhere", last.text(), last.configVersion()))
+                .orElse(sentVersion > 0 ? Text.of("shard.chunk-already-sent", sentVersion) : Text.EMPTY);
     }
 
     private void checkContent(AppliedWrite write, int bucketId, BucketHistory bucket, ExecutedWrite execution) {
-        for (Map.Entry<ByteString, ExecutedWrite.StoredValue> found :
-                execution.before().entrySet()) {
-            ExecutedWrite.StoredValue expected =
-                    bucket.content.getOrDefault(found.getKey(), ExecutedWrite.StoredValue.ABSENT);
-            if (!expected.equals(found.getValue())) {
-                boolean moved =
-                        bucket.lastWrite.isPresent() && bucket.lastWrite.get().gid() != write.gid();
-                boolean isConfigFixed = configs.latestVersion() <= 1;
-                throw new Violation(
-                        isConfigFixed ? Property.LINEARIZABILITY : Property.HANDOVER,
-                        isConfigFixed ? null : Property.LINEARIZABILITY,
-                        describeDifference(write, bucketId, bucket, found.getKey(), expected, found.getValue(), moved));
+        execution.before().forEach((key, found) -> {
+            StoredValue expected = bucket.content.getOrDefault(key, StoredValue.ABSENT);
+            if (expected.equals(found)) {
+                return;
             }
-        }
-    }
-
-    private String describeDifference(
-            AppliedWrite write,
-            int bucketId,
-            BucketHistory bucket,
-            ByteString key,
-            ExecutedWrite.StoredValue expected,
-            ExecutedWrite.StoredValue found,
-            boolean moved) {
-        String writer = Optional.ofNullable(bucket.lastWriteByKey.get(key))
-                .map(last -> ", after the last write to this key, in " + last)
-                .orElse(", because no write to this key took effect");
-        return "Key " + text(key) + " of bucket " + bucketId + " had a wrong value in " + write + ". Found: " + found
-                + ". Expected: " + expected + writer + ". "
-                + (moved ? "The previous write to this bucket was in " + bucket.lastWrite.get() + ". " : "")
-                + configs.describeOwners(bucketId, write.configVersion());
+            Text why = Optional.ofNullable(bucket.lastWriteByKey.get(key))
+                    .map(last -> Text.of("shard.after-last-write", last.text()))
+                    .orElse(Text.of("shard.never-written"));
+            Text facts = Text.sentences(
+                    Text.of(
+                            "shard.wrong-value",
+                            text(key),
+                            bucketId,
+                            write.text(),
+                            found.text(),
+                            expected.text(),
+                            why,
+                            found.equals(StoredValue.ABSENT)),
+                    bucket.lastWriteOutside(write.gid())
+                            .map(last -> Text.of("shard.previous-write", last.text()))
+                            .orElse(Text.EMPTY),
+                    configs.describeOwners(bucketId, write.configVersion()));
+            throw configs.latestVersion() <= 1
+                    ? new Violation(LINEARIZABILITY, facts)
+                    : new Violation(HANDOVER, LINEARIZABILITY, facts);
+        });
     }
 
     // ---- text of violations -----------------------------------------------------------------------------------------
 
-    private static String describe(KvCommand command) {
-        String value = command.getOperation() == Operation.DELETE ? "" : " " + text(command.getValue());
-        return command.getOperation() + " " + text(command.getKey()) + value;
+    private static Text describe(KvCommand command) {
+        return command.getOperation() == Operation.DELETE
+                ? Text.of("shard.command", command.getOperation(), text(command.getKey()))
+                : Text.of("shard.write", command.getOperation(), text(command.getKey()), text(command.getValue()));
     }
 
-    private static String describe(Map<ByteString, ExecutedWrite.StoredValue> contents) {
-        StringBuilder text = new StringBuilder();
-        contents.forEach((key, content) -> text.append(text.length() == 0 ? "" : ", ")
-                .append(text(key))
-                .append(" = ")
-                .append(content));
-        return text.toString();
+    private static Text describe(Map<ByteString, StoredValue> contents) {
+        return Text.list(contents.entrySet().stream()
+                .map(each -> Text.of(
+                        "shard.record", text(each.getKey()), each.getValue().text()))
+                .toList());
     }
 
-    private static String text(ByteString bytes) {
+    private static Text text(ByteString bytes) {
         ByteString head = bytes.substring(0, Math.min(24, bytes.size()));
-        String text = head.isValidUtf8() ? '"' + head.toStringUtf8().strip() + '"' : bytes.size() + " bytes";
-        return head.size() < bytes.size() ? text + "…" : text;
+        Text text = head.isValidUtf8()
+                ? Text.verbatim('"' + head.toStringUtf8().strip() + '"')
+                : Text.of("shard.bytes", bytes.size());
+        return head.size() < bytes.size() ? Text.of("shard.beginning", text) : text;
     }
 }

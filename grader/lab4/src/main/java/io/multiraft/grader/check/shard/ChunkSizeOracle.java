@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.PullReply;
@@ -47,19 +48,29 @@ public final class ChunkSizeOracle implements Observer {
         if (records > 1 && bytes > chunkBytes) {
             throw new Violation(
                     Property.SIZE_BUDGET,
-                    message.from() + " sent a chunk of bucket " + chunk.getBucket()
-                            + " for version "
-                            + chunk.getVersion() + ". The chunk has " + bytes + " bytes in " + records
-                            + " records. A chunk with more than one record must have at most " + chunkBytes
-                            + " bytes.");
+                    Text.of(
+                            "shard.chunk-too-large",
+                            message.from(),
+                            chunk.getBucket(),
+                            chunk.getVersion(),
+                            bytes,
+                            records,
+                            chunkBytes));
         }
         long limit = Math.min(
                 RaftOptions.MAX_MESSAGE_BYTES, bytes + (long) records * MAX_RECORD_OVERHEAD_BYTES + MAX_OVERHEAD_BYTES);
         if (message.sizeBytes() > limit) {
             throw new Violation(
                     Property.SIZE_BUDGET,
-                    message + " is " + message.sizeBytes() + " bytes long and contains " + bytes
-                            + " bytes of records. The limit for this message is " + limit + " bytes.");
+                    Text.of(
+                            "shard.message-too-large",
+                            message,
+                            message.sizeBytes(),
+                            bytes,
+                            limit,
+                            message.from(),
+                            chunk.getBucket(),
+                            chunk.getVersion()));
         }
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,10 +64,10 @@ public final class GarbageChecker {
      *
      * @param serversOf returns the servers of a group
      */
-    public Optional<String> findGarbage(Iterable<Long> gids, LongFunction<List<SimNode>> serversOf) {
+    public Optional<Text> findGarbage(Iterable<Long> gids, LongFunction<List<SimNode>> serversOf) {
         for (long gid : gids) {
             for (SimNode server : serversOf.apply(gid)) {
-                Optional<String> found = findToken(gid, server).or(() -> findWrittenRecord(gid, server));
+                Optional<Text> found = findToken(gid, server).or(() -> findWrittenRecord(gid, server));
                 if (found.isPresent()) {
                     return found;
                 }
@@ -75,21 +76,29 @@ public final class GarbageChecker {
         return Optional.empty();
     }
 
-    private Optional<String> findToken(long gid, SimNode server) {
+    private Optional<Text> findToken(long gid, SimNode server) {
         for (ByteString stored :
                 server.currentImage().toMap().getOrDefault(KEYSPACE, Map.of()).values()) {
             Matcher tokens = TOKEN.matcher(stored.toString(StandardCharsets.ISO_8859_1));
             while (tokens.find()) {
                 ByteString key = keysByToken.get(tokens.group());
                 if (key != null && !owns(gid, key)) {
-                    return Optional.of(describe(gid, server, tokens.group() + ", a value of", key));
+                    return Optional.of(describe(
+                            Text.of(
+                                    "shard.value-kept",
+                                    server,
+                                    gid,
+                                    tokens.group(),
+                                    key.toStringUtf8(),
+                                    bucketOf.applyAsInt(key)),
+                            key));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Optional<String> findWrittenRecord(long gid, SimNode server) {
+    private Optional<Text> findWrittenRecord(long gid, SimNode server) {
         List<ByteString> results = new ArrayList<>();
         simulation.submit(server.address(), WrittenRecords.TASK, ByteString.EMPTY, results::add);
         simulation.runUntil(simulation.nowMicros() + TASK_TIMEOUT_MICROS, () -> !results.isEmpty() || !server.isUp());
@@ -97,17 +106,19 @@ public final class GarbageChecker {
                 .flatMap(result -> WrittenRecords.clientKeys(result).stream())
                 .filter(key -> !owns(gid, key))
                 .findFirst()
-                .map(key -> describe(gid, server, "a record that was written for", key));
+                .map(key -> describe(
+                        Text.of("shard.record-kept", server, gid, key.toStringUtf8(), bucketOf.applyAsInt(key)), key));
     }
 
     private boolean owns(long gid, ByteString key) {
         return configs.ownerOf(bucketOf.applyAsInt(key)) == gid;
     }
 
-    private String describe(long gid, SimNode server, String what, ByteString key) {
+    private Text describe(Text garbage, ByteString key) {
         int bucket = bucketOf.applyAsInt(key);
-        return server + " of group " + gid + " still stores " + what + " key \"" + key.toStringUtf8() + "\" in bucket "
-                + bucket + ". " + configs.describeOwners(bucket, configs.latestVersion()) + " "
-                + lastMessages.describeLastDelete(bucket);
+        return Text.sentences(
+                garbage,
+                configs.describeOwners(bucket, configs.latestVersion()),
+                lastMessages.describeLastDelete(bucket));
     }
 }

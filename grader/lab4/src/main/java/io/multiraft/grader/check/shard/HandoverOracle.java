@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Violation.require;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketState;
@@ -79,12 +84,11 @@ public final class HandoverOracle implements Observer {
     private void countConfirmation(Address server, DeleteRequest request) {
         Handover handover = new Handover(request.getBucket(), request.getVersion());
         confirmations.add(handover);
-        Violation.unless(
+        require(
                 confirmations.count(handover) <= MAX_CONFIRMATIONS,
-                Property.RPC_BUDGET,
-                () -> server + " repeats the Delete request for bucket " + handover.bucket() + " and version "
-                        + handover.version() + ", to which its group has received OK more than " + MAX_CONFIRMATIONS
-                        + " times.");
+                RPC_BUDGET,
+                () -> Text.of(
+                        "shard.delete-repeated", server, handover.bucket(), handover.version(), MAX_CONFIRMATIONS));
     }
 
     private void recordChunk(Message message, Chunk chunk) {
@@ -104,12 +108,10 @@ public final class HandoverOracle implements Observer {
     public void checkServedBuckets(Address server, StatusReply status) {
         long gid = groupOf.apply(server).orElseThrow();
         OptionalLong unknown = configs.firstUnknownVersion(status.getConfigVersion());
-        Violation.unless(
+        require(
                 unknown.isEmpty(),
-                Property.PROTOCOL,
-                () -> "The Status of " + server + " shows version " + status.getConfigVersion()
-                        + " of the configuration, but the config servers have not sent version "
-                        + unknown.getAsLong() + " to anybody. A group must adopt all versions, one by one.");
+                PROTOCOL,
+                () -> Text.of("shard.unknown-version", server, status.getConfigVersion(), unknown.getAsLong()));
         for (BucketState bucket : status.getBucketsList()) {
             if (bucket.getStatus() == BucketStatus.SERVING) {
                 configs.lastTransfer(bucket.getBucket(), status.getConfigVersion())
@@ -121,21 +123,24 @@ public final class HandoverOracle implements Observer {
 
     private void checkReceived(Address server, Transfer transfer) {
         Handover handover = transfer.handover();
-        Violation.unless(
+        require(
                 completed.contains(transfer),
-                Property.HANDOVER,
-                Property.SINGLE_OWNER,
-                () -> server + " reports bucket " + handover.bucket() + " as SERVING, but no server of group "
-                        + transfer.toGid() + " has received the last chunk of this bucket from group "
-                        + transfer.fromGid()
-                        + ", which lost the bucket with version " + handover.version());
+                HANDOVER,
+                SINGLE_OWNER,
+                () -> Text.of(
+                        "shard.served-without-last-chunk",
+                        server,
+                        handover.bucket(),
+                        transfer.toGid(),
+                        transfer.fromGid(),
+                        handover.version()));
     }
 
     /**
      * Describes a bucket whose last handover has had no Delete request with the reply OK; empty if there is none.
      * Earlier handovers need no such request, because the bucket may have returned and replaced the frozen copy.
      */
-    public Optional<String> findMissingDelete() {
+    public Optional<Text> findMissingDelete() {
         return configs.lastTransfers().stream()
                 .filter(transfer ->
                         !deletionRequested.contains(transfer) || !confirmations.contains(transfer.handover()))
@@ -143,13 +148,11 @@ public final class HandoverOracle implements Observer {
                 .map(this::describeMissingDelete);
     }
 
-    private String describeMissingDelete(Transfer transfer) {
-        String request = "a Delete request for bucket " + transfer.handover().bucket() + " and version "
-                + transfer.handover().version();
+    private Text describeMissingDelete(Transfer transfer) {
+        int bucket = transfer.handover().bucket();
+        long version = transfer.handover().version();
         return deletionRequested.contains(transfer)
-                ? "group " + transfer.toGid() + " has not received OK in reply to " + request + ". It must repeat the"
-                        + " request until group " + transfer.fromGid() + " has confirmed the deletion."
-                : "group " + transfer.fromGid() + " has not received " + request + " since the last chunk. Group "
-                        + transfer.toGid() + ", the new owner, must send it.";
+                ? Text.of("shard.delete-not-confirmed", transfer.toGid(), bucket, version, transfer.fromGid())
+                : Text.of("shard.delete-not-requested", transfer.toGid(), bucket, version, transfer.fromGid());
     }
 }

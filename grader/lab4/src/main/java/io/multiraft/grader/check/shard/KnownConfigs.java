@@ -12,6 +12,7 @@ import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
@@ -56,11 +57,10 @@ public final class KnownConfigs implements Observer {
             }
         } else if (!message.from().equals(admin)) {
             ConfigCommand command = message.parse(ConfigRequest.parser()).getCommand();
-            Violation.unless(
+            Violation.require(
                     command.hasQuery(),
                     Property.PROTOCOL,
-                    () -> message.from() + " sends a command other than a Query to the config servers: "
-                            + CommandRules.describe(command) + ". Only an administrator may change the configuration.");
+                    () -> Text.of("shard.config-changed-by-node", message.from(), CommandRules.describe(command)));
         }
     }
 
@@ -69,11 +69,9 @@ public final class KnownConfigs implements Observer {
         if (known != null && !known.equals(config)) {
             throw new Violation(
                     Property.CONFIG_HISTORY,
-                    "The config servers have sent two different configurations with version " + config.version()
-                            + (known.buckets().equals(config.buckets())
-                                    ? ". Groups: " + known.groups() + " and " + config.groups()
-                                    : ". Owners of the buckets: " + known.buckets() + " and " + config.buckets())
-                            + ".");
+                    known.buckets().equals(config.buckets())
+                            ? Text.of("shard.groups-differ", config.version(), known.groups(), config.groups())
+                            : Text.of("shard.owners-differ", config.version(), known.buckets(), config.buckets()));
         }
     }
 
@@ -152,24 +150,30 @@ public final class KnownConfigs implements Observer {
      * A sentence that lists the owners of {@code bucket}. If there are many, it lists only those around the version
      * {@code focus}.
      */
-    String describeOwners(int bucket, long focus) {
-        List<String> owners = new ArrayList<>();
+    Text describeOwners(int bucket, long focus) {
+        List<Text> owners = new ArrayList<>();
         int countUpToFocus = 0;
         long previousOwner = Config.UNASSIGNED;
         for (Config config : versions.values()) {
             long owner = ownerIn(config, bucket);
             if (owner != previousOwner) {
                 owners.add(
-                        (owner == Config.UNASSIGNED ? "none" : "group " + owner) + " from version " + config.version());
+                        owner == Config.UNASSIGNED
+                                ? Text.of("shard.unassigned-from", config.version())
+                                : Text.of("shard.owner-from", owner, config.version()));
                 countUpToFocus += config.version() <= focus ? 1 : 0;
             }
             previousOwner = owner;
         }
         int end = Math.min(owners.size(), Math.max(MAX_LISTED_OWNERS, countUpToFocus + 2));
         int start = Math.max(0, end - MAX_LISTED_OWNERS);
-        return "Owners of bucket " + bucket + ": " + (start > 0 ? "…, " : "")
-                + (owners.isEmpty() ? "none so far" : String.join(", ", owners.subList(start, end)))
-                + (end < owners.size() ? ", …" : ".");
+        Text gap = Text.of("shard.omitted");
+        Text shown = Text.list(List.of(
+                start > 0 ? gap : Text.EMPTY,
+                Text.list(owners.subList(start, end)),
+                end < owners.size() ? gap : Text.EMPTY));
+        return Text.of("shard.owners", bucket, owners.isEmpty() ? Text.of("shard.never-owned") : shown)
+                .asSentence();
     }
 
     private static long ownerIn(Config config, int bucket) {

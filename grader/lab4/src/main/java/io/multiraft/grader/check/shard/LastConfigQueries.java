@@ -4,6 +4,7 @@ package io.multiraft.grader.check.shard;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,12 +37,12 @@ public final class LastConfigQueries implements Observer {
     }
 
     /**
-     * Says why the group of {@code servers} cannot have received a new configuration, in a sentence that begins with a
-     * space. Returns an empty text if the group polls regularly and can reach the config servers.
+     * Says why the group of {@code servers} cannot have received a new configuration, in a sentence.
+     * Returns an empty text if the group polls regularly and can reach the config servers.
      */
-    public String explainDelay(List<Address> servers) {
+    public Text explainDelay(List<Address> servers) {
         if (servers.stream().allMatch(this::isCutOff)) {
-            return " The test has cut this group off from the config servers.";
+            return Text.of("shard.cut-off");
         }
         Optional<Message> last = servers.stream()
                 .map(lastQueries::get)
@@ -49,11 +50,8 @@ public final class LastConfigQueries implements Observer {
                 .max(Comparator.comparingLong(Message::sentMicros));
         long sinceMicros = last.map(Message::sentMicros).orElse(0L);
         return simulation.nowMicros() - sinceMicros < LONG_PAUSE_MICROS
-                ? ""
-                : String.format(
-                        Locale.ROOT,
-                        " No server of this group has queried the config servers since %.3f s.",
-                        sinceMicros / 1e6);
+                ? Text.EMPTY
+                : Text.of("shard.no-queries", String.format(Locale.ROOT, "%.3f", sinceMicros / 1e6));
     }
 
     private boolean isCutOff(Address server) {

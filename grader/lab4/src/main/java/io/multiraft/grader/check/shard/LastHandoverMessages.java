@@ -4,6 +4,7 @@ package io.multiraft.grader.check.shard;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
@@ -105,53 +106,55 @@ public final class LastHandoverMessages implements Observer {
     }
 
     /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
-    public String explainDelay(BucketState bucket) {
+    public Text explainDelay(BucketState bucket) {
         if (hasBegun(bucket)) {
             return describe(messagesByHandover.get(handoverOf(bucket)));
         }
-        String notRequested = "nobody has asked group " + bucket.getFromGid() + " for the data of this handover";
+
         return messagesByHandover.entrySet().stream()
                 .filter(other -> other.getKey().bucket() == bucket.getBucket())
                 .filter(other -> other.getValue().lastRequest.sentMicros() > simulation.nowMicros() - RECENT_MICROS)
                 .max(Comparator.comparingLong(
                         other -> other.getValue().lastRequest.id()))
-                .map(other -> notRequested + ". The last request for this bucket names version "
-                        + other.getKey().version() + ": " + describe(other.getValue()))
-                .orElse(notRequested + ", and that group has not sent the data on its own");
+                .map(other -> Text.of(
+                        "shard.other-version-requested",
+                        bucket.getFromGid(),
+                        other.getKey().version(),
+                        describe(other.getValue())))
+                .orElse(Text.of("shard.not-requested", bucket.getFromGid()));
     }
 
     /** Describes the last Delete request for {@code bucket} and its reply, in a sentence. */
-    public String describeLastDelete(int bucket) {
+    public Text describeLastDelete(int bucket) {
         Messages messages = deletesByBucket.get(bucket);
-        return messages == null ? "Nobody has sent a Delete request for this bucket." : describe(messages) + ".";
+        return messages == null
+                ? Text.of("shard.no-delete-sent")
+                : describe(messages).asSentence();
     }
 
-    private String describe(Messages messages) {
+    private Text describe(Messages messages) {
         Message request = messages.lastRequest;
-        String action = switch (request.methodName()) {
-            case "Pull" -> " last asked ";
-            case "Push" -> " last sent a chunk to ";
-            default ->
-                " sent the last Delete request for this bucket (version "
-                        + request.parse(DeleteRequest.parser()).getVersion() + ") to ";
+        String time = String.format(Locale.ROOT, "%.3f", request.sentMicros() / 1e6);
+        Text sent = switch (request.methodName()) {
+            case "Pull" -> Text.of("shard.last-pull", request.from(), request.to(), time, request.sentEvent());
+            case "Push" -> Text.of("shard.last-push", request.from(), request.to(), time, request.sentEvent());
+            default -> {
+                long version = request.parse(DeleteRequest.parser()).getVersion();
+                yield Text.of("shard.last-delete", request.from(), request.to(), time, request.sentEvent(), version);
+            }
         };
-        String lastRequestText = request.from() + action + request.to() + " at "
-                + String.format(Locale.ROOT, "%.3f s", request.sentMicros() / 1e6);
         if (messages.reply != null) {
-            return lastRequestText
-                    + (messages.isReplyIgnored
-                            ? ", and the reply arrived after the deadline of the call"
-                            : ", and the reply was " + errorOf(messages.reply));
+            return messages.isReplyIgnored
+                    ? Text.of("shard.reply-too-late", sent)
+                    : Text.of("shard.reply-was", sent, errorOf(messages.reply));
+        } else if (simulation.node(request.from()).incarnation() != request.senderIncarnation()) {
+            return Text.of("shard.restarted-before-reply", sent);
         }
+        long millis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
         Message previous = messages.previousReply;
-        if (simulation.node(request.from()).incarnation() != request.senderIncarnation()) {
-            return lastRequestText + ", and restarted before a reply arrived";
-        }
-        long waitedMillis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
-        return lastRequestText + ", and no reply has arrived in the " + waitedMillis + " ms since"
-                + (previous == null
-                        ? ""
-                        : " (" + previous.from() + " answered an earlier request with " + errorOf(previous) + ")");
+        return previous == null
+                ? Text.of("shard.no-reply", sent, millis)
+                : Text.of("shard.only-earlier-reply", sent, millis, previous.from(), errorOf(previous));
     }
 
     private static TransferError errorOf(Message reply) {

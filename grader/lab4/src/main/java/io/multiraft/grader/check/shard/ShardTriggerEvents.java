@@ -6,6 +6,7 @@ import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
@@ -73,14 +74,14 @@ public final class ShardTriggerEvents implements Observer {
     }
 
     /** Describes an event in messages, as a clause in the past tense. */
-    public static String describe(String event) {
+    public static Text describe(String event) {
         return switch (event) {
-            case CONFIG_RECEIVED -> "a server received a newer configuration";
-            case CHUNK_REQUESTED_OR_CONFIRMED -> "the previous owner received a message about a chunk";
-            case CHUNK_RECEIVED -> "the new owner received a chunk of a bucket";
-            case LAST_CHUNK_RECEIVED -> "the new owner received the last chunk of a bucket";
-            case DELETE_REQUESTED -> "the previous owner received a Delete request";
-            case DELETE_CONFIRMED -> "the new owner received the reply to a Delete request";
+            case CONFIG_RECEIVED -> Text.of("shard.on-config");
+            case CHUNK_REQUESTED_OR_CONFIRMED -> Text.of("shard.on-chunk-request");
+            case CHUNK_RECEIVED -> Text.of("shard.on-chunk");
+            case LAST_CHUNK_RECEIVED -> Text.of("shard.on-last-chunk");
+            case DELETE_REQUESTED -> Text.of("shard.on-delete-request");
+            case DELETE_CONFIRMED -> Text.of("shard.on-delete-reply");
             default -> throw new IllegalArgumentException("unknown event: " + event);
         };
     }

@@ -11,6 +11,7 @@ import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ShardCluster;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.ShardOptions;
@@ -40,11 +41,7 @@ final class Lab4AvailabilityTests {
      * get a result within {@code timeout}. {@code why} completes "because …".
      */
     private static void expectServed(
-            ShardCluster cluster,
-            Map<Integer, StoreClient> clients,
-            IntPredicate buckets,
-            Duration timeout,
-            String why) {
+            ShardCluster cluster, Map<Integer, StoreClient> clients, IntPredicate buckets, Duration timeout, Text why) {
         Map<Integer, PendingResult<KvResult>> appends = new TreeMap<>();
         IntStream.range(0, 10).filter(buckets).forEach(bucket -> {
             String key = cluster.keyOf(bucket);
@@ -57,22 +54,28 @@ final class Lab4AvailabilityTests {
         List<Integer> unanswered = appends.keySet().stream()
                 .filter(bucket -> !appends.get(bucket).isDone())
                 .toList();
-        cluster.expect(
+        cluster.require(
                 unanswered.isEmpty(),
                 Property.AVAILABILITY,
-                () -> "Buckets " + appends.keySet() + " must be served, because " + why + ". Commands on buckets "
-                        + unanswered + ", which belong to groups "
-                        + unanswered.stream().map(cluster::ownerOf).distinct().toList() + ", got no result within "
-                        + timeout.toMillis() + " ms. " + cluster.describeState());
+                () -> Text.of(
+                        "shard-tests.not-served",
+                        Text.list(appends.keySet()),
+                        why,
+                        Text.list(unanswered),
+                        Text.list(unanswered.stream()
+                                .map(cluster::ownerOf)
+                                .distinct()
+                                .toList()),
+                        timeout.toMillis(),
+                        cluster.state()));
     }
 
     /** Fails the run if all buckets are served, although the data of the selected ones cannot have arrived yet. */
     private static void expectNotAllServed(ShardCluster cluster, IntPredicate buckets) {
-        cluster.expect(
+        cluster.require(
                 IntStream.range(0, 10).noneMatch(buckets) || !cluster.isSettledWithin(Duration.ofMillis(1)),
                 Property.SINGLE_OWNER,
-                () -> "No group may serve a bucket before it has received all data of the bucket, but the groups"
-                        + " report all buckets as served, although some transfers cannot be complete yet");
+                Text.of("shard-tests.served-too-early"));
     }
 
     @Graded(step = "4C", points = 6, rules = "4C.1", runs = 4)
@@ -94,15 +97,14 @@ final class Lab4AvailabilityTests {
                     clients,
                     bucket -> !awaitedBuckets.contains(bucket),
                     UNMOVED_BUCKET_TIMEOUT,
-                    "they have not moved. Only other buckets must be transferred, from group " + downGid
-                            + ", which is down");
+                    Text.of("shard-tests.unmoved", downGid));
             cluster.runMillis(400);
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
         cluster.group(downGid).restartAll();
-        cluster.awaitSettled("group " + downGid + " is running again");
+        cluster.awaitSettled(Text.of("shard-tests.running-again", downGid));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "group " + downGid + " must hand over all data of its buckets");
+        cluster.expectAllWrites(client, Text.of("shard-tests.hands-over-all", downGid));
     }
 
     @Graded(step = "4C", points = 6, rules = "4C.2", runs = 4)
@@ -118,10 +120,10 @@ final class Lab4AvailabilityTests {
             checkBucketsFromTheRunningGroupAreServed(cluster, downGid);
             cluster.join(1, 2);
             cluster.leave(3);
-            cluster.awaitSettled("all groups are running");
+            cluster.awaitSettled(Text.of("shard-tests.all-running"));
         }
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
     }
 
     private static void checkBucketsFromTheRunningGroupAreServed(ShardCluster cluster, long downGid) {
@@ -140,13 +142,11 @@ final class Lab4AvailabilityTests {
                     clients,
                     bucket -> !awaitedBuckets.contains(bucket),
                     round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT,
-                    "group 3 can pull them from group " + (3 - downGid)
-                            + ", which is running. They must not wait for the buckets of group " + downGid
-                            + ", which is down");
+                    Text.of("shard-tests.other-owner-runs", 3 - downGid, downGid));
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
         cluster.group(downGid).restartAll();
-        cluster.awaitSettled("group " + downGid + " is running again");
+        cluster.awaitSettled(Text.of("shard-tests.running-again", downGid));
     }
 
     @Graded(step = "4C", points = 4, runs = 3)
@@ -171,13 +171,13 @@ final class Lab4AvailabilityTests {
                     clients,
                     bucket -> bucket != largeBucket,
                     UNMOVED_BUCKET_TIMEOUT,
-                    "they have not moved. Only bucket " + largeBucket + ", which is large, has a new owner");
+                    Text.of("shard-tests.only-large-bucket-moves", largeBucket));
             cluster.runMillis(300);
         }
         expectNotAllServed(cluster, bucket -> bucket == largeBucket);
         cluster.awaitSettled();
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
     }
 
     @Graded(step = "4C", points = 1, rules = "4C.4", runs = 1)
@@ -201,13 +201,12 @@ final class Lab4AvailabilityTests {
                 new HashMap<>(),
                 bucket -> bucket > 5,
                 MOVED_BUCKET_TIMEOUT,
-                "group 1 can pull them from group 2, which is running and lost them with version 2. Group 2 cannot hand"
-                        + " over the other buckets yet, because it waits for group 3, which is down");
+                Text.of("shard-tests.some-are-ready"));
         expectNotAllServed(cluster, bucket -> bucket <= 5);
         cluster.group(3).restartAll();
-        cluster.awaitSettled("all groups are running");
+        cluster.awaitSettled(Text.of("shard-tests.all-running"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
     }
 
     @Graded(step = "4C", points = 6, rules = "4C.3", runs = 16)
@@ -234,10 +233,9 @@ final class Lab4AvailabilityTests {
                     && (to == unreachableGid ? !crashed && from == unreachableGid : from != unreachableGid);
         };
         Map<Integer, StoreClient> clients = new HashMap<>();
-        String why = crashed
-                ? "neither their previous nor their current owner is group " + unreachableGid + ", which is down"
-                : "they need not be transferred from or to group " + unreachableGid
-                        + ", which is disconnected from all other groups";
+        Text why = crashed
+                ? Text.of("shard-tests.other-group-down", unreachableGid)
+                : Text.of("shard-tests.other-group-cut-off", unreachableGid);
         for (int round = 0; round < 4; round++) {
             expectServed(
                     cluster, clients, mustBeServed, round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT, why);
@@ -246,9 +244,9 @@ final class Lab4AvailabilityTests {
         expectNotAllServed(cluster, movesFromUnreachable);
         cluster.healNetwork();
         cluster.group(unreachableGid).restartAll();
-        cluster.awaitSettled("all groups are running and connected");
+        cluster.awaitSettled(Text.of("shard-tests.all-connected"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
     }
 
     /** Crashes a group if {@code crashed}; otherwise disconnects it from all other groups. */

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.tests.ShardCluster.selector;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
@@ -15,6 +17,7 @@ import io.multiraft.grader.tests.ServerGroup;
 import io.multiraft.grader.tests.ShardCluster;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
@@ -60,9 +63,8 @@ final class Lab4CrashTests {
                         new Fault(delayMicros, 700 * MS, new Effect.Crash(List.of("groups"), 0))));
         cluster.join(2);
         cluster.runMillis(1_500);
-        cluster.awaitSettled("the only fault is a crash of both groups for 0.7 s, set for the moment when "
-                + ShardTriggerEvents.describe(event) + ". The groups must continue without any client request");
-        cluster.expectAllWrites(client, "the logs and the states must survive the crash");
+        cluster.awaitSettled(Text.of("shard-tests.both-groups-crash", ShardTriggerEvents.describe(event)));
+        cluster.expectAllWrites(client, Text.of("shard-tests.state-survives"));
         cluster.appendToAllBuckets(client);
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
@@ -85,18 +87,14 @@ final class Lab4CrashTests {
             group.restartAll();
             cluster.runMillis(50); // after this time, the servers have reported what they read from their disks
             boolean applied = cluster.await(Duration.ofSeconds(8), () -> group.countApplied(committed) == 3);
-            cluster.expect(
+            cluster.require(
                     applied,
-                    Property.LIVENESS,
-                    () -> "After all servers of group 1 have restarted, a new leader must commit the entries in its"
-                            + " log, up to index " + committed
-                            + ", within 8 s, without any request from clients, config servers or"
-                            + " other groups, but only " + group.countApplied(committed)
-                            + " of 3 servers have applied them");
+                    LIVENESS,
+                    Text.of("shard-tests.old-entries-not-committed", committed, group.countApplied(committed)));
         }
         cluster.configServers().restartAll();
         cluster.group(2).restartAll();
-        cluster.expectAllWrites(client, "all servers are running again");
+        cluster.expectAllWrites(client, Text.of("shard-tests.servers-running-again"));
     }
 
     @Graded(step = "4B", points = 3, runs = 4)
@@ -117,21 +115,17 @@ final class Lab4CrashTests {
                 Duration.ofSeconds(3), () -> cluster.groupThatWrote(key, value).isPresent());
         cluster.move(5, 2);
         cluster.await(Duration.ofSeconds(9), append::isDone);
-        cluster.expect(
+        cluster.require(
                 StoreClient.isExecuted(append),
-                Property.LIVENESS,
-                () -> "A client had a command for bucket 5 while all replies from group 1 to it were lost. Then the"
-                        + " bucket was assigned to group 2. The client must get the result from group 2 within 9 s"
-                        + " after that, but it reported "
-                        + append);
+                LIVENESS,
+                Text.of("shard-tests.no-result-from-new-owner", append.text()));
         cluster.healNetwork();
         StoreClient other = cluster.client();
         cluster.append(other, key);
-        cluster.expectAllWrites(
-                other, "each write must take effect once, even if it is retried after its bucket has moved");
+        cluster.expectAllWrites(other, Text.of("shard-tests.once-after-move"));
         checkRejectedCommandCanBeRetried(cluster, 6);
         checkOlderSessionsDoNotReplaceNewerOnes(cluster, 7, 8);
-        cluster.expectAllWrites(other, "duplicate commands must not change anything");
+        cluster.expectAllWrites(other, Text.of("shard-tests.duplicates-change-nothing"));
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
 
@@ -144,19 +138,24 @@ final class Lab4CrashTests {
         String key = cluster.keysOf(bucket).skip(3).findFirst().orElseThrow();
         ShardRequest put = graderClient.request(1, command(Operation.PUT, key, "again;"));
         expectReply(
-                cluster, graderClient, cluster.awaitLeader(2), put, ErrorCode.WRONG_GROUP, "does not own the bucket");
+                cluster,
+                graderClient,
+                cluster.awaitLeader(2),
+                put,
+                ErrorCode.WRONG_GROUP,
+                Text.of("shard-tests.not-owner"));
         cluster.move(bucket, 2);
         cluster.awaitSettled();
-        expectReply(cluster, graderClient, cluster.awaitLeader(2), put, ErrorCode.OK, "owns the bucket now");
-        cluster.expect(
+        expectReply(cluster, graderClient, cluster.awaitLeader(2), put, ErrorCode.OK, Text.of("shard-tests.owner-now"));
+        cluster.require(
                 cluster.groupThatWrote(key, "again;").equals(Optional.of(2L)),
-                Property.EXACTLY_ONCE,
-                () -> "Group 2 rejected a command while it did not own bucket " + bucket
-                        + ", and replied OK to it when it owned the bucket. So it must"
-                        + " have executed the command, but this write was executed by "
-                        + cluster.groupThatWrote(key, "again;")
-                                .map(gid -> "the store of group " + gid)
-                                .orElse("no group's store"));
+                EXACTLY_ONCE,
+                Text.of(
+                        "shard-tests.retry-not-executed",
+                        bucket,
+                        cluster.groupThatWrote(key, "again;")
+                                .map(gid -> Text.of("shard-tests.store-of-group", gid))
+                                .orElse(Text.of("shard-tests.no-store"))));
     }
 
     /**
@@ -172,8 +171,8 @@ final class Lab4CrashTests {
         cluster.awaitSettled();
         ShardRequest first = graderClient.request(1, command(Operation.APPEND, olderKey, "first;"));
         ShardRequest second = graderClient.request(2, command(Operation.APPEND, newerKey, "second;"));
-        expectReply(cluster, graderClient, cluster.awaitLeader(1), first, ErrorCode.OK, "owns the bucket");
-        expectReply(cluster, graderClient, cluster.awaitLeader(2), second, ErrorCode.OK, "owns the bucket");
+        expectReply(cluster, graderClient, cluster.awaitLeader(1), first, ErrorCode.OK, Text.of("shard-tests.owner"));
+        expectReply(cluster, graderClient, cluster.awaitLeader(2), second, ErrorCode.OK, Text.of("shard-tests.owner"));
         cluster.move(olderBucket, 2);
         cluster.awaitSettled();
         // the oracles report a violation if a command takes effect again
@@ -194,14 +193,19 @@ final class Lab4CrashTests {
             Address server,
             ShardRequest request,
             ErrorCode expected,
-            String why) {
+            Text why) {
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        cluster.expect(
+        cluster.require(
                 reply.filter(each -> each.getError() == expected).isPresent(),
-                expected == ErrorCode.WRONG_GROUP ? Property.SINGLE_OWNER : Property.LIVENESS,
-                () -> server + " must reply to " + request.getCommand().getOperation() + " with " + expected
-                        + ", because its group " + why + ", but the reply was "
-                        + reply.map(each -> each.getError().toString()).orElse("missing"));
+                expected == ErrorCode.WRONG_GROUP ? SINGLE_OWNER : LIVENESS,
+                Text.of(
+                        "shard-tests.wrong-reply",
+                        server,
+                        request.getCommand().getOperation(),
+                        expected,
+                        why,
+                        Lab4RoutingTests.errorOf(reply),
+                        cluster.bucketOf(request.getCommand().getKey())));
     }
 
     @Graded(step = "4B", points = 2, runs = 12)
@@ -229,13 +233,11 @@ final class Lab4CrashTests {
             for (int bucket = 0; bucket < 4; bucket++) {
                 cluster.move(bucket, 2 - round % 2);
             }
-            cluster.awaitSettled(
-                    "the only faults are crashes of single servers for 0.5 s each. The last crash was scheduled for when "
-                            + ShardTriggerEvents.describe(event));
+            cluster.awaitSettled(Text.of("shard-tests.servers-crash", ShardTriggerEvents.describe(event)));
             cluster.await(Duration.ofSeconds(11), concurrentAppend::isDone);
             cluster.appendToAllBuckets(client);
         }
-        cluster.expectAllWrites(client, "a new leader must continue the migration where its predecessor stopped");
+        cluster.expectAllWrites(client, Text.of("shard-tests.successor-continues"));
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
 
@@ -264,9 +266,9 @@ final class Lab4CrashTests {
         cluster.join(2);
         cluster.leave(1);
         cluster.runMillis(4_000);
-        cluster.awaitSettled("the only fault is a crash of group 1 for 3.5 s, set for a moment during the transfer");
+        cluster.awaitSettled(Text.of("shard-tests.previous-owner-crashes"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "group 1 must send the remaining chunks after its restart");
+        cluster.expectAllWrites(client, Text.of("shard-tests.sends-remaining-chunks"));
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
 }

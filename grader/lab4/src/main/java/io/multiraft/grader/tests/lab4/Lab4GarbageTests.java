@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.grpc.MethodDescriptor;
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.sim.Effect;
@@ -14,6 +15,7 @@ import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardCluster;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardOptions;
@@ -53,17 +55,13 @@ final class Lab4GarbageTests {
             cluster.awaitSettled();
             cluster.appendToAllBuckets(client);
         }
-        cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
+        cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
         // three servers store each key once; the factor 4/3 allows for metadata and configurations
         long limit = 3L * keys * (valueBytes + 100) * 4 / 3;
         long stored = cluster.dataBytes();
-        cluster.expect(
-                stored <= limit,
-                Property.SIZE_BUDGET,
-                () -> "All servers together may store at most " + limit + " bytes, because each of the " + keys
-                        + " values of " + valueBytes
-                        + " bytes needs to be stored by only three servers, but they store " + stored + " bytes");
-        cluster.expectAllWrites(client, "no group may delete buckets that it owns");
+        cluster.require(
+                stored <= limit, SIZE_BUDGET, Text.of("shard-tests.total-too-large", limit, keys, valueBytes, stored));
+        cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
         checkSessionsAreDeleted(cluster);
     }
 
@@ -83,13 +81,10 @@ final class Lab4GarbageTests {
         cluster.awaitSettled();
         long limit = 3 * GarbageChecker.MAX_EMPTY_GROUP_BYTES;
         cluster.await(Duration.ofSeconds(20), () -> cluster.dataBytes(1) <= limit);
-        cluster.expect(
+        cluster.require(
                 cluster.dataBytes(1) <= limit,
-                Property.SIZE_BUDGET,
-                () -> "The three servers of group 1, which has lost all buckets, may store at most " + limit
-                        + " bytes in total, which leaves no room for the sessions of its 60 clients, but 20 s after"
-                        + " the handover they store "
-                        + cluster.dataBytes(1) + " bytes");
+                SIZE_BUDGET,
+                Text.of("shard-tests.sessions-kept", limit, cluster.dataBytes(1)));
     }
 
     /** Delays all Delete requests that are sent within the next {@code forMicros}, each by {@code delayMicros}. */
@@ -107,7 +102,7 @@ final class Lab4GarbageTests {
         cluster.fillAllBuckets(client);
         delayDeletes(cluster, 4_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2);
-        cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
+        cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
         cluster.runMillis(500);
         switch (trial.random().nextInt(3)) {
             case 0 -> cluster.group(2).crash(cluster.group(2).awaitLeader());
@@ -121,10 +116,9 @@ final class Lab4GarbageTests {
         cluster.group(1).restartAll();
         cluster.group(2).restartAll();
         cluster.runMillis(3_000);
-        cluster.expectHandedOverDataDeleted(
-                "all groups are running again, and only the Delete requests of the first 4 s were lost");
+        cluster.expectHandedOverDataDeleted(Text.of("shard-tests.first-deletes-lost"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "no group may delete buckets that it owns");
+        cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
     }
 
     @Graded(step = "4D", points = 4, rules = "4D.3", runs = 6)
@@ -145,25 +139,24 @@ final class Lab4GarbageTests {
             for (int bucket = 0; bucket < 3; bucket++) {
                 cluster.move(bucket, 2);
             }
-            cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
+            cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
             cluster.appendToAllBuckets(client);
             for (int bucket = 0; bucket < 3; bucket++) {
                 cluster.move(bucket, 1);
             }
-            cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
+            cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
             cluster.appendToAllBuckets(client);
             if (trial.random().nextBoolean()) {
                 cluster.move(1, 2); // group 1 loses the bucket again before the first Delete arrives
             }
             cluster.runMillis(2_000);
             cluster.appendToAllBuckets(client);
-            cluster.expectAllWrites(
-                    client, "a Delete must apply to one handover only, and the bucket has returned since");
+            cluster.expectAllWrites(client, Text.of("shard-tests.one-handover-only"));
             cluster.move(1, 1);
         }
         cluster.awaitSettled();
-        cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
-        cluster.expectAllWrites(client, "no group may delete buckets that it owns");
+        cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
+        cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
     }
 
     /**
@@ -198,7 +191,7 @@ final class Lab4GarbageTests {
         delayDeletes(cluster, 3_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2, 3);
         cluster.leave(1);
-        cluster.awaitSettled("a group must not wait for the deletion of older copies before it receives a bucket");
+        cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
         if (trial.random().nextBoolean()) {
             cluster.group(1).crashAll();
         } else {
@@ -207,20 +200,16 @@ final class Lab4GarbageTests {
         for (int bucket = 0; bucket < 10; bucket++) {
             cluster.move(bucket, 2 + trial.random().nextInt(2));
         }
-        cluster.awaitSettled("group 1, which is down, has already handed over all buckets");
+        cluster.awaitSettled(Text.of("shard-tests.down-after-handover"));
         cluster.appendToAllBuckets(client);
         long before = countDeletes(cluster);
         cluster.runMillis(3_000);
         long sent = countDeletes(cluster) - before;
         // each of 20 deletions is requested about 30 times; the limit is 1.5 times as high
-        cluster.expect(
-                sent <= 20 * 45,
-                Property.RPC_BUDGET,
-                () -> "Groups that are waiting for at most 20 deletions should retry about every 100 ms and may send"
-                        + " at most 900 requests in 3 s, but there were " + sent + " Delete requests");
+        cluster.require(sent <= 20 * 45, RPC_BUDGET, Text.of("shard-tests.too-many-deletes", sent));
         cluster.group(1).restartAll();
-        cluster.expectHandedOverDataDeleted("group 1 is running again");
-        cluster.expectAllWrites(client, "no group may delete buckets that it owns");
+        cluster.expectHandedOverDataDeleted(Text.of("shard-tests.running-again", 1));
+        cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
     }
 
     @Graded(step = "4D", points = 2, rules = "4D.1", runs = 10)
@@ -250,19 +239,17 @@ final class Lab4GarbageTests {
             for (int bucket = 0; bucket < 4; bucket++) {
                 cluster.move(bucket, 2 - round % 2);
             }
-            cluster.awaitSettled(
-                    "the only faults are crashes of whole groups for 0.6 s each. The last crash was scheduled for when "
-                            + ShardTriggerEvents.describe(event));
+            cluster.awaitSettled(Text.of("shard-tests.groups-crash", ShardTriggerEvents.describe(event)));
             cluster.appendToAllBuckets(client);
         }
-        cluster.expectHandedOverDataDeleted("all groups are running and have received their buckets");
+        cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
 
         cluster.group(2).crashAll();
         cluster.move(0, 2);
         cluster.run(Duration.ofSeconds(30)); // longer than a deletion may take
         cluster.group(2).restartAll();
-        cluster.awaitSettled("group 2, which was down for 30 s, is running again");
-        cluster.expectAllWrites(client, "a previous owner must keep a bucket until the new owner has received it");
+        cluster.awaitSettled(Text.of("shard-tests.back-after-long-crash"));
+        cluster.expectAllWrites(client, Text.of("shard-tests.kept-until-received"));
     }
 
     private static long countDeletes(ShardCluster cluster) {

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.Property.AVAILABILITY;
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ShardCluster;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.Operation;
@@ -45,22 +50,18 @@ final class Lab4MigrationTests {
         cluster.join(2);
         cluster.awaitSettled();
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         cluster.leave(1);
         cluster.awaitSettled();
         cluster.group(1).crashAll();
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(
-                client, "group 2 must have the data of all buckets, so that group 1 is not needed any more");
+        cluster.expectAllWrites(client, Text.of("shard-tests.previous-owner-not-needed"));
         expectBucketsMoved(cluster);
     }
 
     /** Fails the run if no bucket was written after a move. Such a run would not have tested the migration. */
     static void expectBucketsMoved(ShardCluster cluster) {
-        cluster.expect(
-                cluster.handovers() > 0,
-                Property.HANDOVER,
-                () -> "The new owner of a bucket must execute writes to it, but no bucket was written after a move");
+        cluster.require(cluster.handovers() > 0, HANDOVER, Text.of("shard-tests.no-write-after-move"));
     }
 
     @Graded(step = "4B", points = 3, rules = "4A.2 4B.7 4B.13", runs = 3)
@@ -80,24 +81,17 @@ final class Lab4MigrationTests {
         boolean inTime = cluster.isSettledWithin(CHUNKS_TIMEOUT);
         cluster.awaitSettled();
         long chunks = cluster.chunksReceived() - chunksBefore;
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
-        cluster.expect(
-                chunks >= 30,
-                chunks == 0 ? Property.HANDOVER : Property.SIZE_BUDGET,
-                () -> "30 records must be transferred in at least 30 chunks, because no two of them fit into a chunk of"
-                        + " 60 bytes, but group 2 received " + Quantity.of(chunks, "chunk"));
-        cluster.expect(
-                inTime,
-                Property.AVAILABILITY,
-                () -> "A leader that has installed a chunk must request the next one immediately, so that the"
-                        + " migration is complete within " + CHUNKS_TIMEOUT.toMillis()
-                        + " ms after the Move, but it took longer, with " + chunks + " chunks");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        cluster.require(
+                chunks >= 30, chunks == 0 ? HANDOVER : SIZE_BUDGET, Text.of("shard-tests.too-few-chunks", chunks));
+        cluster.require(
+                inTime, AVAILABILITY, Text.of("shard-tests.chunks-too-slow", CHUNKS_TIMEOUT.toMillis(), chunks));
         for (String key : keys.subList(0, 5)) {
             cluster.append(client, key);
         }
         cluster.move(1, 1);
         cluster.awaitSettled();
-        cluster.expectAllWrites(client, "bucket 1 has moved to group 2 and back to group 1");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moved-and-back"));
         expectBucketsMoved(cluster);
     }
 
@@ -117,10 +111,9 @@ final class Lab4MigrationTests {
             cluster.move(secondBucket, round % 2 == 0 ? 1 : 2);
             cluster.runMillis(trial.random().nextInt(600));
             cluster.reconnectToConfigServers(lagging);
-            cluster.awaitSettled(
-                    "a group must send the buckets that it has lost even while it is waiting for other buckets");
+            cluster.awaitSettled(Text.of("shard-tests.sends-while-waiting"));
             cluster.appendToAllBuckets(client);
-            cluster.expectAllWrites(client, "a bucket must move with all of its data");
+            cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         }
         expectBucketsMoved(cluster);
     }
@@ -150,7 +143,7 @@ final class Lab4MigrationTests {
             });
             cluster.runMillis(4);
         }
-        cluster.awaitSettled("the only fault is that the disks of two servers are slow");
+        cluster.awaitSettled(Text.of("shard-tests.slow-disks"));
         cluster.append(client, cluster.keyOf(5));
         cluster.runMillis(1_000);
         GraderClient<ShardRequest> graderClient = cluster.graderClient(2_999);
@@ -160,14 +153,11 @@ final class Lab4MigrationTests {
                 .orElse("");
         Set<String> missing = new TreeSet<>(acknowledged);
         missing.removeIf(found::contains);
-        cluster.expect(
+        cluster.require(
                 missing.isEmpty(),
-                Property.HANDOVER,
-                () -> "Group 2 must have all appends to key " + key
-                        + " in bucket 5 that group 1 acknowledged, because it owns the bucket in version "
-                        + cluster.latestConfig().version() + ", but a read at its leader did not return these: "
-                        + missing);
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+                HANDOVER,
+                Text.of("shard-tests.appends-lost", key, cluster.latestConfig().version(), missing));
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         expectBucketsMoved(cluster);
     }
 
@@ -204,8 +194,8 @@ final class Lab4MigrationTests {
         }
         cluster.awaitSettled();
         other.delete(deletedKey);
-        other.expectValue(deletedKey, null, Property.HANDOVER, "the key was deleted");
-        cluster.expectAllWrites(client, "every owner must receive all writes of the previous owners");
+        other.expectValue(deletedKey, null, HANDOVER, Text.of("shard-tests.key-deleted"));
+        cluster.expectAllWrites(client, Text.of("shard-tests.all-writes-passed-on"));
         expectBucketsMoved(cluster);
     }
 
@@ -227,7 +217,7 @@ final class Lab4MigrationTests {
                 Effect.Delay.ofRequests(List.of("all"), List.of("all"), "Push", 3, delayMicros)
                         .asDuplicates());
         cluster.reconnectToConfigServers(2);
-        cluster.awaitSettled("a chunk that does not arrive must be requested again");
+        cluster.awaitSettled(Text.of("shard-tests.requested-again"));
         cluster.append(client, key);
         cluster.move(5, 1);
         cluster.append(client, key);
@@ -238,7 +228,7 @@ final class Lab4MigrationTests {
         cluster.reconnectToConfigServers(1);
         cluster.awaitSettled();
         cluster.append(client, key);
-        cluster.expectAllWrites(client, "chunks of an earlier handover must be ignored");
+        cluster.expectAllWrites(client, Text.of("shard-tests.old-chunks-ignored"));
         expectBucketsMoved(cluster);
     }
 
@@ -250,12 +240,10 @@ final class Lab4MigrationTests {
         cluster.writeToAllBuckets(client);
         cluster.leave(1, 2);
         for (long gid = 1; gid <= 2; gid++) {
-            long group = gid;
-            cluster.expect(
+            cluster.require(
                     cluster.awaitVersion(gid, 2, Duration.ofSeconds(5)),
-                    Property.LIVENESS,
-                    () -> "Group " + group + " must adopt version 2, with which it leaves, within 5 s after the"
-                            + " Leave, but its status does not report this version");
+                    LIVENESS,
+                    Text.of("shard-tests.leave-not-adopted", gid));
         }
         StoreClient waitingClient = cluster.client();
         String key = cluster.keyOf(trial.random().nextInt(10));
@@ -263,26 +251,28 @@ final class Lab4MigrationTests {
         PendingResult<KvResult> append = waitingClient.submit(command(Operation.APPEND, key, value));
         cluster.recordAppend(key, value);
         cluster.runMillis(800);
-        cluster.expect(
+        cluster.require(
                 !append.isDone(),
-                Property.SINGLE_OWNER,
-                () -> "A command must wait until its deadline, because no group owns a bucket in version "
-                        + cluster.latestConfig().version() + ", but an append to " + key + " returned "
-                        + append);
+                SINGLE_OWNER,
+                Text.of(
+                        "shard-tests.result-without-owner",
+                        cluster.latestConfig().version(),
+                        key,
+                        append.text()));
         cluster.join(3);
-        cluster.awaitSettled("the last owners must keep all unassigned buckets for the new owner");
+        cluster.awaitSettled(Text.of("shard-tests.last-owners-keep"));
         cluster.await(Duration.ofSeconds(10), append::isDone);
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "group 3 must receive all data of groups 1 and 2");
+        cluster.expectAllWrites(client, Text.of("shard-tests.third-receives-all"));
         cluster.leave(3);
         cluster.join(3);
-        cluster.awaitSettled("group 3 must still have the data of all buckets");
-        cluster.expectAllWrites(client, "group 3 must keep the data of all buckets");
+        cluster.awaitSettled(Text.of("shard-tests.third-still-has-all"));
+        cluster.expectAllWrites(client, Text.of("shard-tests.third-keeps-all"));
         cluster.leave(3);
         cluster.join(2, 1);
-        cluster.awaitSettled("the last owner must keep all unassigned buckets for the new owner");
+        cluster.awaitSettled(Text.of("shard-tests.last-owner-keeps"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "groups 1 and 2 must receive all data of group 3");
+        cluster.expectAllWrites(client, Text.of("shard-tests.third-hands-over-all"));
         expectBucketsMoved(cluster);
     }
 
@@ -304,16 +294,16 @@ final class Lab4MigrationTests {
         cluster.leave(2);
         cluster.appendToAllBuckets(client);
         cluster.join(2);
-        cluster.awaitSettled("a majority of each group is running");
+        cluster.awaitSettled(Text.of("shard-tests.majority-runs"));
         for (int gid = 1; gid <= 3; gid++) {
             cluster.group(gid).restart(crashedServerByGid[gid]);
             cluster.group(gid).awaitLeader();
             cluster.group(gid).crash(cluster.group(gid).nodeAfter(crashedServerByGid[gid]));
         }
         cluster.leave(1);
-        cluster.awaitSettled("a majority of each group is running");
+        cluster.awaitSettled(Text.of("shard-tests.majority-runs"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a majority of each group was running all the time");
+        cluster.expectAllWrites(client, Text.of("shard-tests.majority-ran"));
         expectBucketsMoved(cluster);
     }
 
@@ -331,14 +321,10 @@ final class Lab4MigrationTests {
             cluster.move(bucket, cluster.gids().get(cluster.ownerOf(bucket) == 700 ? 1 : 0));
         }
         cluster.gids().forEach(cluster::reconnectToConfigServers);
-        cluster.expect(
-                cluster.isSettledWithin(Duration.ofSeconds(60)),
-                Property.LIVENESS,
-                () -> "Two groups that have missed at least 140 configurations must adopt the latest one and serve"
-                        + " all of their buckets within 60 s after they can reach the config servers again, but"
-                        + " their status does not report this");
+        cluster.require(
+                cluster.isSettledWithin(Duration.ofSeconds(60)), LIVENESS, Text.of("shard-tests.not-caught-up"));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "every bucket must follow all configurations in order");
+        cluster.expectAllWrites(client, Text.of("shard-tests.configs-in-order"));
         expectBucketsMoved(cluster);
     }
 
@@ -356,13 +342,10 @@ final class Lab4MigrationTests {
         long polls = countPolls(cluster) - pollsBefore;
         long idleTransferRequests = countTransferRequests(cluster) - transfersBefore;
         // each of the 2 groups polls about 50 times; the limit is about twice as high
-        cluster.expect(
+        cluster.require(
                 polls <= 220 && idleTransferRequests <= 20,
-                Property.RPC_BUDGET,
-                () -> "In 5 s, two idle groups that poll the config servers every 100 ms may send at most 220 queries"
-                        + " and 20 requests to each other, but they sent " + polls
-                        + " queries and "
-                        + idleTransferRequests + " Pull or Push requests");
+                RPC_BUDGET,
+                Text.of("shard-tests.idle-groups-busy", polls, idleTransferRequests));
         cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
         for (int bucket = 0; bucket < 3; bucket++) {
             cluster.move(bucket, 2);
@@ -371,16 +354,11 @@ final class Lab4MigrationTests {
         cluster.runMillis(4_000);
         long transferRequests = countTransferRequests(cluster) - before;
         // the group requests each of the 3 buckets about 40 times; the limit is 1.5 times as high
-        cluster.expect(
-                transferRequests <= 3 * 60,
-                Property.RPC_BUDGET,
-                () -> "A group that is waiting for three buckets, which the previous owner has not lost yet, should"
-                        + " retry about every 100 ms and may send at most 180 requests in 4 s, but there were "
-                        + transferRequests
-                        + " Pull or Push requests");
+        cluster.require(
+                transferRequests <= 3 * 60, RPC_BUDGET, Text.of("shard-tests.too-many-pulls", transferRequests));
         cluster.reconnectToConfigServers(1);
         cluster.awaitSettled();
-        cluster.expectAllWrites(client, "a bucket must move with all of its data");
+        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
     }
 
     private static long countPolls(ShardCluster cluster) {

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.kv.KvCommands.command;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Quantity;
+import io.multiraft.grader.harness.ShardHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
@@ -15,6 +19,7 @@ import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ShardCluster;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
@@ -61,21 +66,22 @@ final class Lab4RoutingTests {
             String key = cluster.keyOf(bucket);
             String value = cluster.uniqueValue(key);
             client.put(key, value);
-            client.expectValue(key, value, Property.LINEARIZABILITY, "it was just written");
+            client.expectValue(key, value, LINEARIZABILITY, Text.of("shard-tests.just-written"));
             Optional<Long> group = cluster.groupThatWrote(key, value);
             long owner = cluster.ownerOf(bucket);
-            int bucketNumber = bucket;
-            cluster.expect(
+            cluster.require(
                     group.equals(Optional.of(owner)),
-                    Property.SINGLE_OWNER,
-                    () -> "A command on bucket " + bucketNumber + " must be executed by the store of group " + owner
-                            + ", which owns the bucket in version 1, but it was executed by "
-                            + group.map(gid -> "group " + gid).orElse("no group's store"));
+                    SINGLE_OWNER,
+                    Text.of(
+                            "shard-tests.wrong-executor",
+                            bucket,
+                            owner,
+                            group.map(gid -> Text.of("shard.group", gid)).orElse(Text.of("shard-tests.no-store"))));
         }
         cluster.writeToAllBuckets(client);
         cluster.appendToAllBuckets(client);
         client.delete(cluster.keysOf(3).skip(1).findFirst().orElseThrow());
-        cluster.expectAllWrites(cluster.client(), "the configuration has not changed");
+        cluster.expectAllWrites(cluster.client(), Text.of("shard-tests.config-unchanged"));
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.3 4A.5", runs = 3)
@@ -116,36 +122,48 @@ final class Lab4RoutingTests {
                     graderClient,
                     cluster.awaitLeader(owner),
                     graderClient.request(++sequence, command(Operation.GET, key, "")));
-            cluster.expect(
+            cluster.require(
                     found.getValue().toStringUtf8().equals(value),
-                    Property.SINGLE_OWNER,
-                    () -> "Key " + key + " must have the value that was written in group " + owner
-                            + ", but a read returned \"" + found.getValue().toStringUtf8() + '"');
+                    SINGLE_OWNER,
+                    Text.of(
+                            "shard-tests.value-changed",
+                            key,
+                            owner,
+                            found.getValue().toStringUtf8()));
         }
     }
 
     private static void expectWrongGroup(
             ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        cluster.expect(
+        cluster.require(
                 reply.map(KvReply::getError).equals(Optional.of(ErrorCode.WRONG_GROUP)),
-                Property.SINGLE_OWNER,
-                () -> server + ", the leader of a group that does not own bucket "
-                        + cluster.bucketOf(request.getCommand().getKey()) + ", must reply WRONG_GROUP to a "
-                        + request.getCommand().getOperation() + " of a key in this bucket, but the reply was "
-                        + reply.map(each -> each.getError().toString()).orElse("missing"));
+                SINGLE_OWNER,
+                Text.of(
+                        "shard-tests.not-rejected",
+                        server,
+                        cluster.bucketOf(request.getCommand().getKey()),
+                        request.getCommand().getOperation(),
+                        errorOf(reply)));
+    }
+
+    /** The error code of a reply, as messages show it. */
+    static Text errorOf(Optional<KvReply> reply) {
+        return reply.map(each -> Text.verbatim(each.getError())).orElse(Text.of("shard.missing"));
     }
 
     private static KvReply expectExecuted(
             ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        cluster.expect(
+        cluster.require(
                 reply.map(KvReply::getError).equals(Optional.of(ErrorCode.OK)),
-                Property.LIVENESS,
-                () -> server + ", the leader of the group that owns bucket "
-                        + cluster.bucketOf(request.getCommand().getKey()) + ", must execute a "
-                        + request.getCommand().getOperation() + " of a key in this bucket, but the reply was "
-                        + reply.map(each -> each.getError().toString()).orElse("missing"));
+                LIVENESS,
+                Text.of(
+                        "shard-tests.not-executed",
+                        server,
+                        cluster.bucketOf(request.getCommand().getKey()),
+                        request.getCommand().getOperation(),
+                        errorOf(reply)));
         return reply.orElseThrow();
     }
 
@@ -159,12 +177,12 @@ final class Lab4RoutingTests {
                 collidingKeyPairs(trial.random(), nBuckets, 12).entrySet()) {
             cluster.write(client, pair.getKey(), 0);
             cluster.write(client, pair.getValue(), 0);
-            client.expectValue("/" + pair.getKey(), null, Property.LINEARIZABILITY, "no client has written this key");
+            client.expectValue("/" + pair.getKey(), null, LINEARIZABILITY, Text.of("shard-tests.never-written"));
         }
         for (String key : List.of("", "/", "0", "\0", "\uffff", "1/", "k/1", "bucket/")) {
             cluster.write(client, key, 0);
         }
-        cluster.expectAllWrites(client, "different keys must have independent values");
+        cluster.expectAllWrites(client, Text.of("shard-tests.independent-keys"));
     }
 
     /**
@@ -208,15 +226,15 @@ final class Lab4RoutingTests {
         }
         long requests = cluster.countRequests(message -> message.from().equals(client.address())) - before;
         int maxRequests = commands + 3;
-        String message = "A client must remember the leader of every group, so that " + commands + " commands to"
-                + " alternating groups need at most " + maxRequests + " requests, but they needed " + requests;
-        cluster.expect(requests <= maxRequests, Property.RPC_BUDGET, () -> message);
+        cluster.require(
+                requests <= maxRequests,
+                RPC_BUDGET,
+                Text.of("shard-tests.leaders-forgotten", commands, maxRequests, requests));
         cluster.configServers().crashAll();
         cluster.gids()
                 .forEach(gid -> cluster.group(gid).crash(cluster.group(gid).awaitLeader()));
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(
-                client, "a majority of each group is running, and the client needs no new configuration");
+        cluster.expectAllWrites(client, Text.of("shard-tests.no-config-needed"));
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.15 4A.16", runs = 3)
@@ -230,26 +248,23 @@ final class Lab4RoutingTests {
         PendingResult<KvResult> unassigned = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "without;"));
         cluster.await(deadline.plusSeconds(1), unassigned::isDone);
         Duration time = cluster.now().minus(begin);
-        String result = unassigned.toString();
-        cluster.expect(
-                unassigned.result().filter(KvResult.GaveUp.class::isInstance).isPresent()
-                        && result.contains("bucket " + bucket + " has no group")
+        Text result = unassigned.text();
+        cluster.require(
+                unassigned.result().orElse(null) instanceof KvResult.GaveUp gaveUp
+                        && gaveUp.reason().contains(ShardHarness.noGroupReason(bucket))
                         && time.compareTo(deadline) >= 0,
-                Property.LIVENESS,
-                () -> "If no group owns the bucket, the client must wait until its deadline of 3 s and give up with"
-                        + " a reason that contains \"bucket " + bucket + " has no group\", but after "
-                        + time.toMillis()
-                        + " ms it had reported " + result);
+                LIVENESS,
+                Text.of("shard-tests.no-reason-at-deadline", bucket, time.toMillis(), result));
         PendingResult<KvResult> waiting = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "waiting;"));
         cluster.runMillis(500);
         cluster.join(1);
         cluster.await(Duration.ofSeconds(3), waiting::isDone);
-        cluster.expect(
+        cluster.require(
                 StoreClient.isExecuted(waiting),
-                Property.LIVENESS,
-                () -> "A command that is waiting for an owner of its bucket must be executed soon after a group has"
-                        + " joined, but the client "
-                        + (waiting.isDone() ? waiting : "got no result"));
+                LIVENESS,
+                Text.of(
+                        "shard-tests.still-waits-after-join",
+                        waiting.isDone() ? waiting.text() : Text.of("shard-tests.no-result")));
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.14 4A.one-query", runs = 2)
@@ -259,30 +274,27 @@ final class Lab4RoutingTests {
         cluster.join(1, 2);
         StoreClient client = cluster.client();
         cluster.write(client, cluster.keyOf(cluster.bucketsOf(1).get(0)), 0);
-        expectBackoff(cluster, client, cluster.bucketsOf(2).get(0), "which rejects the command");
+        expectBackoff(cluster, client, cluster.bucketsOf(2).get(0), Text.of("shard-tests.group-rejects"));
         // The client's command and the queries of group 2 reach their deadline of 10 s. The group must query again.
         cluster.runMillis(11_000);
         cluster.reconnectToConfigServers(2);
         cluster.writeToAllBuckets(client);
         cluster.group(1).crashAll();
-        expectBackoff(cluster, client, cluster.bucketsOf(1).get(0), "which is down");
+        expectBackoff(cluster, client, cluster.bucketsOf(1).get(0), Text.of("shard-tests.group-down"));
         cluster.group(1).restartAll();
     }
 
-    private static void expectBackoff(ShardCluster cluster, StoreClient client, int bucket, String groupDescription) {
+    private static void expectBackoff(ShardCluster cluster, StoreClient client, int bucket, Text groupDescription) {
         long requestsBefore = cluster.countRequests(requestsOf(client, COMMAND_METHOD));
         long queriesBefore = cluster.countRequests(requestsOf(client, CONFIG_METHOD));
         client.submit(command(Operation.PUT, cluster.keyOf(bucket), "retry" + bucket + ";"));
         cluster.runMillis(2_000);
         long sent = cluster.countRequests(requestsOf(client, COMMAND_METHOD)) - requestsBefore;
         long queries = cluster.countRequests(requestsOf(client, CONFIG_METHOD)) - queriesBefore;
-        cluster.expect(
+        cluster.require(
                 sent >= 2 && sent <= MAX_RETRIES_IN_2_S && queries <= 90,
-                Property.RPC_BUDGET,
-                () -> "In 2 s, a client with a backoff of 30 ms must send between 2 and " + MAX_RETRIES_IN_2_S
-                        + " requests to the group of bucket " + bucket + ", " + groupDescription
-                        + ", and at most 90 queries to the config servers, but it sent "
-                        + Quantity.of(sent, "request") + " and " + Quantity.of(queries, "query"));
+                RPC_BUDGET,
+                Text.of("shard-tests.wrong-retry-rate", MAX_RETRIES_IN_2_S, bucket, groupDescription, sent, queries));
     }
 
     private static Predicate<Message> requestsOf(StoreClient client, String method) {
@@ -306,21 +318,14 @@ final class Lab4RoutingTests {
         cluster.runMillis(3_000);
         cluster.healNetwork();
         cluster.await(Duration.ofSeconds(8), append::isDone);
-        cluster.expect(
-                StoreClient.isExecuted(append),
-                Property.LIVENESS,
-                () -> "A client that got no reply for 3 s must retry its command successfully, but it reported "
-                        + append);
+        cluster.require(StoreClient.isExecuted(append), LIVENESS, Text.of("shard-tests.retry-fails", append.text()));
         cluster.appendToAllBuckets(other);
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(other, "a retry must not take effect again");
+        cluster.expectAllWrites(other, Text.of("shard-tests.retry-changes-nothing"));
         checkSequenceNumbers(cluster, client);
         Set<Long> sharedIds = new HashSet<>(clientIds(cluster, client));
         sharedIds.retainAll(clientIds(cluster, other));
-        cluster.expect(
-                sharedIds.isEmpty(),
-                Property.EXACTLY_ONCE,
-                () -> "Two clients must use different ids, but both used " + sharedIds);
+        cluster.require(sharedIds.isEmpty(), EXACTLY_ONCE, Text.of("shard-tests.shared-id", sharedIds));
     }
 
     private static List<Long> clientIds(ShardCluster cluster, StoreClient client) {
@@ -336,39 +341,34 @@ final class Lab4RoutingTests {
      */
     private static void checkSequenceNumbers(ShardCluster cluster, StoreClient client) {
         List<Long> ids = clientIds(cluster, client);
-        cluster.expect(
-                ids.size() == 1,
-                Property.EXACTLY_ONCE,
-                () -> client.address() + " must use the same id for all groups, but it used " + ids);
+        cluster.require(ids.size() == 1, EXACTLY_ONCE, Text.of("shard-tests.several-ids", client.address(), ids));
         Map<Long, ShardRequest> bySequence = new TreeMap<>();
         long last = 0;
         for (Message message : cluster.requestsMatching(requestsOf(client, COMMAND_METHOD))) {
             ShardRequest request = message.parse(ShardRequest.parser());
             ShardRequest earlier = bySequence.putIfAbsent(request.getSequence(), request);
-            long newest = last;
-            cluster.expect(
-                    request.getSequence() >= newest
-                            && (earlier == null || earlier.getCommand().equals(request.getCommand()))
-                            && request.getSequence() >= 1,
-                    Property.EXACTLY_ONCE,
-                    () -> client.address()
-                            + " must give each command a positive sequence number, which is higher than that of the"
-                            + " previous command, in whichever group, and stays the same in retries, but it sent"
-                            + " number " + request.getSequence() + (newest == 0 ? " first" : " after " + newest)
-                            + (earlier == null || earlier.getCommand().equals(request.getCommand())
-                                    ? ""
-                                    : ", and for two different commands"));
-            last = request.getSequence();
+            long sequence = request.getSequence();
+            Text number = last == 0
+                    ? Text.of("shard-tests.first-number", sequence)
+                    : Text.of("shard-tests.later-number", sequence, last);
+            cluster.require(
+                    earlier == null || earlier.getCommand().equals(request.getCommand()),
+                    EXACTLY_ONCE,
+                    Text.of("shard-tests.number-reused", client.address(), number));
+            cluster.require(
+                    sequence >= last && sequence >= 1,
+                    EXACTLY_ONCE,
+                    Text.of("shard-tests.number-too-low", client.address(), number));
+            last = sequence;
         }
         long commands = bySequence.values().stream()
                 .map(request -> request.getCommand())
                 .distinct()
                 .count();
-        cluster.expect(
+        cluster.require(
                 commands == bySequence.size(),
-                Property.EXACTLY_ONCE,
-                () -> "Each command must have one sequence number, but " + commands + " commands were sent with "
-                        + bySequence.size() + " numbers");
+                EXACTLY_ONCE,
+                Text.of("shard-tests.several-numbers", commands, bySequence.size()));
     }
 
     @Graded(step = "4A", points = 1, runs = 3)
@@ -387,15 +387,13 @@ final class Lab4RoutingTests {
                 cluster.append(client, cluster.keyOf(bucket));
             }
         }
-        cluster.expect(
+        cluster.require(
                 !StoreClient.isExecuted(blocked),
-                Property.SINGLE_OWNER,
-                () -> "No group may execute commands on the buckets of group " + downGid
-                        + ", which is down, but a Get returned "
-                        + blocked);
+                SINGLE_OWNER,
+                Text.of("shard-tests.executed-while-down", downGid, blocked.text()));
         cluster.group(downGid).restartAll();
         cluster.await(Duration.ofSeconds(11), blocked::isDone);
-        cluster.expectAllWrites(client, "all groups are running again");
+        cluster.expectAllWrites(client, Text.of("shard-tests.groups-running-again"));
     }
 
     @Graded(step = "4A", points = 1, rules = "4A.9", runs = 3)
@@ -412,6 +410,6 @@ final class Lab4RoutingTests {
         cluster.group(1).restartAll();
         cluster.group(2).restartAll();
         cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, "a group must store its current configuration");
+        cluster.expectAllWrites(client, Text.of("shard-tests.config-stored"));
     }
 }

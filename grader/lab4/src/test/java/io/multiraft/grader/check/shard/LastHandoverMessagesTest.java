@@ -49,12 +49,12 @@ class LastHandoverMessagesTest {
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and no reply has arrived in the 0 ms since");
+                .hasToString("g1-1 last asked g2-1 at 0.000 s, and no reply has arrived in the 0 ms since");
         simulation.runUntil(1_000_000);
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .isEqualTo("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
+                .hasToString("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
         assertThat(lastMessages.explainDelay(waitingFor(5)))
-                .isEqualTo(
+                .hasToString(
                         "nobody has asked group 2 for the data of this handover, and that group has not sent the data on its own");
     }
 }

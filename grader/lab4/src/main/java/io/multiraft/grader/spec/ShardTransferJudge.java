@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.check.Property.AVAILABILITY;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.TransferError;
+import io.multiraft.storage.Keys;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks how the group under test sends, receives and deletes buckets (steps 4B and 4D). */
+final class ShardTransferJudge {
+    private final GroupUnderTest group;
+    private final List<GroupModel> states;
+
+    /** All frozen copies that the group has ever had. */
+    private final Map<Handover, BucketData> frozenCopies = new HashMap<>();
+
+    /**
+     * The chunks that the group has received. For each handover, maps the cursor of a chunk to its next cursors. The
+     * next cursor of the last chunk is empty.
+     */
+    private final Map<Handover, Map<ByteString, Set<ByteString>>> arrivedChunks = new HashMap<>();
+
+    /** The complete data of the buckets of which neighbours have sent chunks. */
+    private final Map<Handover, BucketData> sentBuckets = new HashMap<>();
+
+    /** The handovers for which a Delete request has arrived, each with the commit index at the first request. */
+    private final Map<Handover, Long> requestedDeletions = new HashMap<>();
+
+    /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
+    ShardTransferJudge(GroupUnderTest group, List<GroupModel> states) {
+        this.group = group;
+        this.states = states;
+    }
+
+    /** A neighbour sends a chunk of this bucket. */
+    void learnBucket(Handover handover, BucketData data) {
+        sentBuckets.put(handover, data);
+    }
+
+    /** All values that were in buckets when the group lost them. */
+    Stream<String> lostValues() {
+        return frozenCopies.values().stream()
+                .flatMap(copy -> copy.records().values().stream())
+                .filter(value -> !value.isEmpty());
+    }
+
+    /** Compares a bucket that a neighbour has received completely with the group's frozen copy. */
+    void checkReceived(Handover handover, BucketData received) {
+        BucketData copy = frozenCopies.get(handover);
+        require(
+                copy.records().equals(received.records()),
+                HANDOVER,
+                () -> Text.of(
+                        "shard-spec.chunks-differ",
+                        handover.bucket(),
+                        handover.version(),
+                        BucketData.describe(copy.records()),
+                        BucketData.describe(received.records())));
+        require(
+                copy.sessions().equals(received.sessions()),
+                EXACTLY_ONCE,
+                () -> Text.of(
+                        "shard-spec.sessions-differ",
+                        handover.bucket(),
+                        handover.version(),
+                        copy.sessions(),
+                        received.sessions()));
+    }
+
+    /** Checks that the group may serve a bucket. Returns the next state, in which it has received the bucket. */
+    GroupModel checkServing(Server server, GroupModel before, int bucket) {
+        if (ShardSpecification.serves(before, bucket)) {
+            return before;
+        }
+        Handover handover = before.awaitedHandovers().get(bucket);
+        require(
+                handover != null,
+                SINGLE_OWNER,
+                () -> Text.of("shard-spec.serves-foreign-bucket", server, bucket, before.version(), before.gid()));
+        require(
+                hasArrived(handover),
+                HANDOVER,
+                () -> Text.of(
+                        "shard-spec.served-without-chunks",
+                        server,
+                        bucket,
+                        handover.version(),
+                        arrivedChunks.getOrDefault(handover, Map.of()).size(),
+                        before.gid()));
+        return ShardSpecification.install(before, handover, sentBuckets.get(handover));
+    }
+
+    /** Whether all chunks of a bucket have arrived at some server of the group. */
+    boolean hasArrived(Handover handover) {
+        return isComplete(arrivedChunks.getOrDefault(handover, Map.of()), ByteString.EMPTY);
+    }
+
+    /** Whether the chunks from {@code cursor} on have arrived, up to the last one. */
+    private static boolean isComplete(Map<ByteString, Set<ByteString>> chunks, ByteString cursor) {
+        return chunks.getOrDefault(cursor, Set.of()).stream()
+                .anyMatch(next -> next.isEmpty() || isComplete(chunks, next));
+    }
+
+    private static Handover handover(DeleteRequest request) {
+        return new Handover(request.getBucket(), request.getVersion());
+    }
+
+    void checkPullReply(Server server, Message message, GroupModel state) {
+        PullRequest request = message.request().parse(PullRequest.parser());
+        PullReply reply = message.parse(PullReply.parser());
+        Handover handover = new Handover(request.getBucket(), request.getVersion());
+        Text facts = Text.of(
+                "shard-spec.pull-reply",
+                server,
+                state.version(),
+                handover.bucket(),
+                handover.version(),
+                reply.getError());
+        boolean isTooEarly = ShardSpecification.replyToPull(state, handover) == TransferError.NOT_YET;
+        if (reply.getError() != TransferError.OK && reply.getError() != TransferError.GONE) {
+            require(
+                    isTooEarly || reply.getError() != TransferError.NOT_YET,
+                    AVAILABILITY,
+                    LIVENESS,
+                    () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version()));
+            return;
+        }
+        require(!isTooEarly, HANDOVER, () -> Text.of("shard-spec.pull-answered-early", facts));
+        if (reply.getError() == TransferError.OK) {
+            checkChunk(facts, reply.getChunk(), frozenCopies.get(handover));
+        } else {
+            require(
+                    ShardSpecification.replyToPull(state, handover) == TransferError.GONE
+                            || requestedDeletions.containsKey(handover)
+                            || isReplaced(state, handover),
+                    HANDOVER,
+                    () -> Text.of("shard-spec.copy-gone", facts));
+        }
+    }
+
+    /** Whether a chunk of a later handover may have replaced a frozen copy. */
+    private boolean isReplaced(GroupModel state, Handover handover) {
+        return Optional.ofNullable(state.awaitedHandovers().get(handover.bucket()))
+                .filter(arrivedChunks::containsKey)
+                .isPresent();
+    }
+
+    private static void checkChunk(Text facts, Chunk chunk, BucketData copy) {
+        chunk.getRecordsList().forEach(record -> {
+            String key = BucketData.textOf(record.getKey());
+            String value = BucketData.textOf(record.getValue());
+            require(
+                    value.equals(copy.records().get(key)),
+                    HANDOVER,
+                    () -> Text.of(
+                            "shard-spec.wrong-record-in-chunk",
+                            facts,
+                            key,
+                            BucketData.abbreviate(value),
+                            BucketData.describe(copy.records())));
+        });
+        chunk.getSessionsList().forEach(session -> {
+            long client = Keys.toLong(session.getKey(), 0);
+            long sequence = ScriptedState.Session.decode(session.getValue()).sequence();
+            require(
+                    sequence == copy.lastSequence(client),
+                    EXACTLY_ONCE,
+                    () -> Text.of(
+                            "shard-spec.wrong-session-in-chunk", facts, client, sequence, copy.lastSequence(client)));
+        });
+    }
+
+    void checkDeleteReply(Server server, Message message, GroupModel state) {
+        Handover handover = handover(message.request().parse(DeleteRequest.parser()));
+        if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
+            return;
+        }
+        require(
+                ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
+                SIZE_BUDGET,
+                () -> Text.of(
+                        "shard-spec.delete-confirmed-early",
+                        server,
+                        handover.bucket(),
+                        handover.version(),
+                        state.version()));
+        require(
+                ShardSpecification.replyToPull(state, handover) == TransferError.GONE
+                        || isReplaced(state, handover)
+                        || group.log().commitIndex() > requestedDeletions.get(handover),
+                SIZE_BUDGET,
+                () -> Text.of("shard-spec.confirmed-without-deletion", server, handover.bucket(), handover.version()));
+    }
+
+    void checkDeleteRequest(Server server, Message message) {
+        Handover handover = handover(message.parse(DeleteRequest.parser()));
+        require(
+                states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
+                HANDOVER,
+                () -> Text.of("shard-spec.delete-requested-early", server, handover.bucket(), handover.version()));
+    }
+
+    /** Records a chunk or a Delete request that has arrived at a server of the group. */
+    void recordArrival(Message message) {
+        if (!message.isReply() && message.methodName().equals("Delete")) {
+            Handover handover = handover(message.parse(DeleteRequest.parser()));
+            requestedDeletions.putIfAbsent(handover, group.log().commitIndex());
+        } else if (message.isReply() && message.methodName().equals("Pull")) {
+            PullReply reply = message.parse(PullReply.parser());
+            if (reply.getError() == TransferError.OK) {
+                Chunk chunk = reply.getChunk();
+                arrivedChunks
+                        .computeIfAbsent(new Handover(chunk.getBucket(), chunk.getVersion()), key -> new HashMap<>())
+                        .computeIfAbsent(chunk.getCursor(), key -> new HashSet<>())
+                        .add(chunk.getNextCursor());
+            }
+        }
+    }
+
+    /** The group has adopted a version, and is now in this state. */
+    void recordCopies(GroupModel state) {
+        frozenCopies.putAll(state.copies());
+    }
+}
