@@ -182,8 +182,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         } else if (step instanceof ClientStep.Wait wait) {
             advanceAndCheck(wait.millis() * MILLI);
         } else {
-            cluster.change((ClientStep.ClusterChange) step)
-                    .ifPresent(change -> record(change instanceof Text text ? text : Text.verbatim(change)));
+            cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
         }
     }
 

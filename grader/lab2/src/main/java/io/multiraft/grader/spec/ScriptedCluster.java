@@ -18,10 +18,6 @@ interface ScriptedCluster {
 
     /** The id of a group, which is 0 in lab 2, and the addresses of its servers. */
     record Group(long gid, List<String> servers) {
-        Group(String name, List<String> servers) {
-            this(Long.parseLong(name.substring("group ".length())), servers);
-        }
-
         Text describe() {
             return Text.of("kv-spec.group", gid, Text.list(servers));
         }
@@ -86,7 +82,7 @@ interface ScriptedCluster {
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.
      */
-    default Optional<?> change(ClientStep.ClusterChange change) {
+    default Optional<Text> change(ClientStep.ClusterChange change) {
         return Optional.empty();
     }
 

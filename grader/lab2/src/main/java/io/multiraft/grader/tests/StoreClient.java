@@ -30,7 +30,7 @@ public final class StoreClient {
     private final int number;
     private final Address address;
     private final KvCaller caller;
-    private final Function<ByteString, ?> keyDescription;
+    private final Function<ByteString, Text> keyDescription;
 
     /**
      * Creates a client.
@@ -44,7 +44,7 @@ public final class StoreClient {
             int number,
             Address address,
             KvCaller caller,
-            Function<ByteString, ?> keyDescription) {
+            Function<ByteString, Text> keyDescription) {
         this.cluster = cluster;
         this.historyChecker = historyChecker;
         this.number = number;
@@ -81,7 +81,7 @@ public final class StoreClient {
         cluster.await(TIMEOUT, pending::isDone);
         long waitedMillis = (cluster.simulation.nowMicros() - startMicros) / 1_000;
         cluster.require(isExecuted(pending), Property.LIVENESS, () -> {
-            Object key = keyDescription.apply(command.getKey());
+            Text key = keyDescription.apply(command.getKey());
             return Text.sentences(
                     Text.of("kv.no-result", address, command.getOperation(), key, waitedMillis),
                     pending.isDone() ? Text.of("kv.ended-as", pending.text()) : Text.EMPTY);
@@ -117,7 +117,7 @@ public final class StoreClient {
     public void expectValue(String key, String value, Property property, Text why) {
         String found = get(key).orElse(null);
         cluster.require(Objects.equals(found, value), property, () -> {
-            Object subject = keyDescription.apply(ByteString.copyFromUtf8(key));
+            Text subject = keyDescription.apply(ByteString.copyFromUtf8(key));
             return Text.of("kv.wrong-value", subject, describeValue(value), why, describeValue(found));
         });
     }
