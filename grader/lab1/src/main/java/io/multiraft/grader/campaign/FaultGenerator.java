@@ -48,6 +48,10 @@ class FaultGenerator {
 
     static final String NOT_TRIGGERING_NODE = "!subject";
 
+    private static final Effect LEADER_ISOLATED = Effect.Cut.twoWay(List.of(LEADER), List.of(NOT_LEADER));
+    private static final Effect TRIGGERING_NODE_ISOLATED =
+            Effect.Cut.twoWay(List.of(TRIGGERING_NODE), List.of(NOT_TRIGGERING_NODE));
+
     /** How many of 1,000 schedules are naive. */
     private static final int NAIVE_PERMILLE = 200;
 
@@ -92,10 +96,9 @@ class FaultGenerator {
     }
 
     private List<Fault> randomNaiveFaults(int nodes, SimRandom random) {
-        return draw(
-                naiveKindsByGroupSize.computeIfAbsent(nodes, size -> generators(naiveKinds(size))),
-                1 + random.nextInt(14),
-                random);
+        List<RandomGenerator<List<Fault>>> kinds =
+                naiveKindsByGroupSize.computeIfAbsent(nodes, size -> generators(naiveKinds(size)));
+        return draw(kinds, 1 + random.nextInt(14), random);
     }
 
     /**
@@ -153,8 +156,8 @@ class FaultGenerator {
     /** All kinds of directed faults. A kind that is in the list twice is chosen twice as often. */
     List<Arbitrary<List<Fault>>> directedKinds(int nodes) {
         List<Arbitrary<List<Fault>>> kinds = new ArrayList<>(List.of(
-                isolateLeader(),
-                isolateLeader(),
+                singleFault(Arbitraries.just(LEADER_ISOLATED)),
+                singleFault(Arbitraries.just(LEADER_ISOLATED)),
                 oneWayLeaderCut(),
                 randomPartition(nodes),
                 bridge(nodes),
@@ -246,10 +249,6 @@ class FaultGenerator {
         return Combinators.combine(startTime, duration, effect).as(Fault::new);
     }
 
-    private static Arbitrary<List<Fault>> isolateLeader() {
-        return singleFault(Arbitraries.just(Effect.Cut.twoWay(List.of(LEADER), List.of(NOT_LEADER))));
-    }
-
     private static Arbitrary<List<Fault>> oneWayLeaderCut() {
         return singleFault(Arbitraries.of(
                 Effect.Cut.oneWay(List.of(LEADER), List.of(NOT_LEADER)),
@@ -323,12 +322,9 @@ class FaultGenerator {
                                 leaderOrAnyNode(nodes),
                                 Arbitraries.of(1, 2, 4),
                                 between(200 * MS, 4_000 * MS))
-                        .as((method, replies, target, count, delay) -> {
-                            List<String> targets = List.of(target);
-                            return replies
-                                    ? Effect.Delay.ofReplies(ALL, targets, method, count, delay)
-                                    : Effect.Delay.ofRequests(targets, ALL, method, count, delay);
-                        }));
+                        .as((method, replies, target, count, delay) -> replies
+                                ? Effect.Delay.ofReplies(ALL, List.of(target), method, count, delay)
+                                : Effect.Delay.ofRequests(List.of(target), ALL, method, count, delay)));
     }
 
     /** Duplicates requests or replies that the leader or a random server sends. */
@@ -372,10 +368,7 @@ class FaultGenerator {
     }
 
     static Arbitrary<Fault> isolateTriggeringNode(Arbitrary<Long> delay) {
-        return fault(
-                delay,
-                duration(),
-                Arbitraries.just(Effect.Cut.twoWay(List.of(TRIGGERING_NODE), List.of(NOT_TRIGGERING_NODE))));
+        return fault(delay, duration(), Arbitraries.just(TRIGGERING_NODE_ISOLATED));
     }
 
     private Arbitrary<List<Fault>> crashOnEvent() {
@@ -410,16 +403,10 @@ class FaultGenerator {
     /** The given servers crash at the same time, and restart at different times. */
     static Arbitrary<List<Fault>> powerLoss(Arbitrary<Long> startTime, Arbitrary<List<String>> servers, int count) {
         return Combinators.combine(startTime, servers, downtime().list().ofSize(count), survivingWritesPermille())
-                .as((at, names, downtimes, survivingWritesPermille) -> {
-                    List<Fault> crashes = new ArrayList<>();
-                    for (int i = 0; i < count; i++) {
-                        crashes.add(new Fault(
-                                at,
-                                downtimes.get(i),
-                                new Effect.Crash(List.of(names.get(i)), survivingWritesPermille)));
-                    }
-                    return crashes;
-                });
+                .as((at, names, downtimes, surviving) -> IntStream.range(0, count)
+                        .mapToObj(i ->
+                                new Fault(at, downtimes.get(i), new Effect.Crash(List.of(names.get(i)), surviving)))
+                        .toList());
     }
 
     /**
@@ -427,19 +414,12 @@ class FaultGenerator {
      * crashes or is isolated.
      */
     private Arbitrary<List<Fault>> leaderReachesOnePeer(int nodes) {
+        Effect outage = hasCrashes ? crashLosingUnsyncedWrites(TRIGGERING_NODE) : TRIGGERING_NODE_ISOLATED;
+        String event = RaftTriggerEvents.LEADER_APPENDED;
         return Combinators.combine(startTime(), anyNode(nodes), duration(), duration())
-                .as((at, peer, cutTime, outageTime) -> {
-                    Effect outage = hasCrashes
-                            ? crashLosingUnsyncedWrites(TRIGGERING_NODE)
-                            : Effect.Cut.twoWay(List.of(TRIGGERING_NODE), List.of(NOT_TRIGGERING_NODE));
-                    return List.of(
-                            when(at, 3_000 * MS, RaftTriggerEvents.LEADER_APPENDED, reachOnly(peer, cutTime)),
-                            when(
-                                    at,
-                                    3_000 * MS,
-                                    RaftTriggerEvents.LEADER_APPENDED,
-                                    new Fault(20 * MS, outageTime, outage)));
-                });
+                .as((at, peer, cutTime, outageTime) -> List.of(
+                        when(at, 3_000 * MS, event, reachOnly(peer, cutTime)),
+                        when(at, 3_000 * MS, event, new Fault(20 * MS, outageTime, outage))));
     }
 
     private static Fault when(long atMicros, long forMicros, String event, Fault then) {
@@ -454,16 +434,9 @@ class FaultGenerator {
     /** Isolates one leader after the other, so that the logs have conflicting entries of several terms. */
     private static Arbitrary<List<Fault>> isolateSuccessiveLeaders() {
         return Combinators.combine(startTime(), Arbitraries.integers().between(2, 5), between(400 * MS, 900 * MS))
-                .as((at, count, period) -> {
-                    List<Fault> cuts = new ArrayList<>();
-                    for (int i = 0; i < count; i++) {
-                        cuts.add(new Fault(
-                                at + i * period,
-                                period * 3 / 2,
-                                Effect.Cut.twoWay(List.of(LEADER), List.of(NOT_LEADER))));
-                    }
-                    return cuts;
-                });
+                .as((at, count, period) -> IntStream.range(0, count)
+                        .mapToObj(i -> new Fault(at + i * period, period * 3 / 2, LEADER_ISOLATED))
+                        .toList());
     }
 
     /**

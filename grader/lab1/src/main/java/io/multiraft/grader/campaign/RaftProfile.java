@@ -10,48 +10,38 @@ import java.util.List;
  */
 public enum RaftProfile {
     /** 1A: no commands and no crashes. */
-    ELECTION(false, false, false),
+    ELECTION,
     /** 1B: commands, but no crashes. */
-    REPLICATION(true, false, false),
+    REPLICATION,
     /** 1C: commands and crashes. */
-    PERSISTENCE(true, true, false),
+    PERSISTENCE,
     /** 1D: commands, crashes and log compaction. */
-    COMPACTION(true, true, true);
-
-    private final boolean hasCommands;
-    private final boolean hasCrashes;
-    private final boolean hasCompaction;
-
-    RaftProfile(boolean hasCommands, boolean hasCrashes, boolean hasCompaction) {
-        this.hasCommands = hasCommands;
-        this.hasCrashes = hasCrashes;
-        this.hasCompaction = hasCompaction;
-    }
+    COMPACTION;
 
     boolean hasCommands() {
-        return hasCommands;
+        return this != ELECTION;
     }
 
     boolean hasCrashes() {
-        return hasCrashes;
+        return this == PERSISTENCE || this == COMPACTION;
     }
 
     boolean hasCompaction() {
-        return hasCompaction;
+        return this == COMPACTION;
     }
 
     /** RPCs whose messages may be delayed or duplicated. */
     List<String> methods() {
-        return hasCompaction
+        return hasCompaction()
                 ? List.of("RequestVote", "AppendEntries", "InstallSnapshot")
                 : List.of("RequestVote", "AppendEntries");
     }
 
     /** Events for which a fault may wait. */
     List<String> faultTriggeringEvents() {
-        if (!hasCommands) {
+        if (!hasCommands()) {
             return RaftTriggerEvents.ELECTION_ONLY;
         }
-        return hasCompaction ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
+        return hasCompaction() ? RaftTriggerEvents.ALL : RaftTriggerEvents.WITHOUT_SNAPSHOTS;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.RaftHarness;
@@ -188,12 +189,7 @@ public final class RaftRun extends ReplicatedRun {
     }
 
     private ByteString command(String name) {
-        int length = (int) schedule.workload(COMMAND_BYTES);
-        StringBuilder text = new StringBuilder(name);
-        while (text.length() < length) {
-            text.append(' ');
-        }
-        return ByteString.copyFromUtf8(text.toString());
+        return ByteString.copyFromUtf8(Strings.padEnd(name, (int) schedule.workload(COMMAND_BYTES), ' '));
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

@@ -19,9 +19,6 @@ public final class RaftSchedules {
     /** Minimum duration of a run in virtual time. */
     public static final long MIN_RUN_MICROS = 20_000_000;
 
-    /** One millisecond. All times are in microseconds. */
-    private static final long MS = 1_000;
-
     private final RaftProfile profile;
     private final FaultGenerator faultGenerator;
 
@@ -39,7 +36,7 @@ public final class RaftSchedules {
 
     private Schedule createOnJqwikThread(long seed) {
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
-        int nodes = randomNodeCount(random);
+        int nodes = (int) oneOf(random, 3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 7, 1);
         List<Fault> faults = faultGenerator.randomFaults(nodes, random);
         return new Schedule(
                 seed,
@@ -51,30 +48,23 @@ public final class RaftSchedules {
                 randomWorkload(random));
     }
 
-    private static int randomNodeCount(SimRandom random) {
-        int[] sizes = {3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 7, 1};
-        return sizes[random.nextInt(sizes.length)];
+    private static long oneOf(SimRandom random, long... values) {
+        return values[random.nextInt(values.length)];
     }
 
     private Map<String, Long> randomWorkload(SimRandom random) {
         Map<String, Long> workload = new LinkedHashMap<>();
-        long[] proposalIntervals = {50 * MS, 120 * MS, 250 * MS, 600 * MS};
         workload.put(
                 RaftRun.PROPOSAL_INTERVAL,
-                profile.hasCommands() ? proposalIntervals[random.nextInt(proposalIntervals.length)] : 0);
+                profile.hasCommands() ? oneOf(random, 50, 120, 250, 600) * FaultGenerator.MS : 0);
         workload.put(RaftRun.COMMAND_BYTES, random.chancePermille(800) ? 16L : 300L);
-        long[] entriesPerCompaction = {4, 10, 30};
-        workload.put(
-                RaftRun.ENTRIES_PER_COMPACTION,
-                profile.hasCompaction() ? entriesPerCompaction[random.nextInt(entriesPerCompaction.length)] : 0);
+        workload.put(RaftRun.ENTRIES_PER_COMPACTION, profile.hasCompaction() ? oneOf(random, 4, 10, 30) : 0);
         workload.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         workload.put(RaftRun.PAYLOAD_BYTES, random.chancePermille(400) ? 64L : 512L << 10);
         workload.put(RaftRun.CHECK_DURABILITY, profile.hasCrashes() ? 1L : 0L);
         workload.put(RaftRun.MUST_COMMIT, profile.hasCommands() ? 1L : 0L);
         // some terms exceed the range of int, or of the cache of boxed numbers
-        long[] firstTerms = {200, 3_000_000_000L};
-        workload.put(
-                RaftRun.FIRST_TERM, random.chancePermille(150) ? firstTerms[random.nextInt(firstTerms.length)] : 0);
+        workload.put(RaftRun.FIRST_TERM, random.chancePermille(150) ? oneOf(random, 200, 3_000_000_000L) : 0);
         return workload;
     }
 }

@@ -66,9 +66,8 @@ record CommandList(List<ByteString> commands) {
                 } else if (record.key().equals(commandKey(commands.size() + 1L))) {
                     commands.add(record.value());
                 } else {
-                    throw new Violation(
-                            Property.STATE_MACHINE_SAFETY,
-                            Text.of("raft-spec.state-lacks-command", commands.size() + 1));
+                    Text facts = Text.of("raft-spec.state-lacks-command", commands.size() + 1);
+                    throw new Violation(Property.STATE_MACHINE_SAFETY, facts);
                 }
             }
         }

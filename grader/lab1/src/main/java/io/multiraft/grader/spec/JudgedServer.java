@@ -6,6 +6,8 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Role;
 import java.util.List;
@@ -38,16 +40,15 @@ final class JudgedServer {
     private boolean isRestarting;
 
     /**
-     * Creates a judge.
+     * Judges the first member of {@code config}.
      *
      * @param server returns the server, which is a new object after each boot
-     * @param peers the addresses of the other members
      */
-    JudgedServer(Simulation simulation, Supplier<InspectedServer> server, List<String> peers, RaftOptions options) {
+    JudgedServer(Simulation simulation, Supplier<InspectedServer> server, RaftConfig config) {
         this.simulation = simulation;
         this.server = server;
-        this.peers = peers;
-        this.options = options;
+        this.peers = config.members().stream().skip(1).map(Address::text).toList();
+        this.options = config.options();
     }
 
     /** What the specification knows about the server. */

@@ -88,11 +88,9 @@ final class RaftCommitRules {
         require(applied.size() <= n1.commitIndex(), Property.STATE_MACHINE_SAFETY, appliedUncommitted);
         for (; checkedCommands < applied.size(); checkedCommands++) {
             long index = checkedCommands + 1;
-            require(
-                    applied.get((int) checkedCommands)
-                            .equals(n1.log().get(index).getCommand()),
-                    Property.STATE_MACHINE_SAFETY,
-                    () -> Text.of("raft-spec.applied-wrong-command", index));
+            boolean isSame = applied.get((int) checkedCommands)
+                    .equals(n1.log().get(index).getCommand());
+            require(isSame, Property.STATE_MACHINE_SAFETY, () -> Text.of("raft-spec.applied-wrong-command", index));
         }
         Supplier<Text> wrongLastApplied =
                 () -> Text.of("raft-spec.wrong-last-applied", applied.size(), status.lastApplied());

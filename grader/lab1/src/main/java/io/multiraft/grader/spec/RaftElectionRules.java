@@ -172,10 +172,10 @@ final class RaftElectionRules {
     void checkTimers() {
         long now = n1.nowMicros();
         if (n1.role() == Role.CANDIDATE && now > electionStartedAt + TOLERANCE) {
-            n1.peers()
-                    .forEach(peer -> require(
-                            leaderRules.lastRequestAt(peer) >= electionStartedAt,
-                            () -> Text.of("raft-spec.voter-not-asked", n1.term(), peer)));
+            for (String peer : n1.peers()) {
+                boolean wasAsked = leaderRules.lastRequestAt(peer) >= electionStartedAt;
+                require(wasAsked, () -> Text.of("raft-spec.voter-not-asked", n1.term(), peer));
+            }
         }
         if (n1.role() != Role.LEADER) {
             long waited = (now - latestElection + electionTimeoutMax + TOLERANCE) / MILLI;
@@ -209,15 +209,12 @@ final class RaftElectionRules {
     }
 
     private static Property propertyOfWrongVote(ServerState before, RequestVoteRequest request) {
-        boolean hasVotedInTerm =
-                request.getTerm() == before.term() && before.votedFor().isPresent();
-        return hasVotedInTerm
-                ? Property.VOTE_ONCE
-                : request.getTerm() == before.term()
-                                && !RaftSpecification.isUpToDate(
-                                        request.getLastLogIndex(), request.getLastLogTerm(), before.log())
-                        ? Property.LEADER_COMPLETENESS
-                        : Property.PROTOCOL;
+        if (request.getTerm() != before.term()) {
+            return Property.PROTOCOL;
+        } else if (before.votedFor().isPresent()) {
+            return Property.VOTE_ONCE;
+        }
+        return RaftSpecification.isUpToDate(request, before.log()) ? Property.PROTOCOL : Property.LEADER_COMPLETENESS;
     }
 
     private static Text explainVote(ServerState before, RequestVoteRequest request, boolean granted) {

@@ -20,7 +20,14 @@ import java.util.function.Supplier;
  * Checks after the last step whether the server's log is correct and whether the server still works. The requests for
  * this may change the server's state, because no steps follow.
  */
-final class RaftFinalChecks {
+record RaftFinalChecks(
+        RaftModelTest test,
+        RaftTestProfile profile,
+        JudgedServer n1,
+        ReadJudge readJudge,
+        List<ScriptedRaftPeer> peers,
+        ScriptedRaftLeaders leaders,
+        ScriptedRaftFollowers scriptedFollowers) {
     private static final long RECOVERY_SECONDS = 5;
     private static final long RECOVERY_TIMEOUT = RECOVERY_SECONDS * 1_000 * MILLI;
 
@@ -34,31 +41,6 @@ final class RaftFinalChecks {
     private static final long READ_INTERVAL = 300;
 
     private static final int CONSTANT_READS = 60;
-
-    private final RaftModelTest test;
-    private final RaftTestProfile profile;
-    private final JudgedServer n1;
-    private final ReadJudge readJudge;
-    private final List<ScriptedRaftPeer> peers;
-    private final ScriptedRaftLeaders leaders;
-    private final ScriptedRaftFollowers scriptedFollowers;
-
-    RaftFinalChecks(
-            RaftModelTest test,
-            RaftTestProfile profile,
-            JudgedServer n1,
-            ReadJudge readJudge,
-            List<ScriptedRaftPeer> peers,
-            ScriptedRaftLeaders leaders,
-            ScriptedRaftFollowers scriptedFollowers) {
-        this.test = test;
-        this.profile = profile;
-        this.n1 = n1;
-        this.readJudge = readJudge;
-        this.peers = peers;
-        this.leaders = leaders;
-        this.scriptedFollowers = scriptedFollowers;
-    }
 
     /** The checks that only some runs make, because they take long or rule out others. */
     record Extras(boolean electionTimer, boolean secondVote, boolean constantReads) {}
@@ -90,8 +72,7 @@ final class RaftFinalChecks {
     private void requestSecondVote() {
         ServerState voter = n1.state();
         peers.stream()
-                .filter(peer ->
-                        peer.state().term() < voter.term() && !voter.votedFor().equals(Optional.of(peer.name())))
+                .filter(peer -> peer.term() < voter.term() && !voter.votedFor().equals(Optional.of(peer.name())))
                 .findFirst()
                 .ifPresent(rival -> leaders.requestVoteAndLose(rival, voter.term(), 0, 0));
     }
@@ -133,12 +114,12 @@ final class RaftFinalChecks {
      */
     private void examineMajority() {
         List<ScriptedRaftPeer> followers = peers.stream()
-                .sorted(Comparator.comparing(peer -> -peer.state().log().lastIndex()))
+                .sorted(Comparator.comparing(peer -> -peer.log().lastIndex()))
                 .toList();
         ScriptedRaftPeer slowest = followers.get(followers.size() - 1);
         long snapshotDeadline = n1.nowMicros() + SNAPSHOT_START_TIMEOUT;
         while (isLeader()
-                && slowest.state().log().lastIndex() < n1.compactedIndex()
+                && slowest.log().lastIndex() < n1.compactedIndex()
                 && !isSendingSnapshotTo(slowest)
                 && n1.nowMicros() < snapshotDeadline) {
             scriptedFollowers.replyToPendingRequests(peers, Set.of("InstallSnapshot"));
@@ -187,12 +168,11 @@ final class RaftFinalChecks {
     }
 
     private boolean followersAreUpToDate() {
-        ServerState leader = n1.state();
         return peers.stream()
                 .map(ScriptedRaftPeer::state)
-                .allMatch(peer -> peer.log().lastIndex() == leader.log().lastIndex()
-                        && peer.log().lastTerm() == leader.log().lastTerm()
-                        && peer.commitIndex() == leader.commitIndex());
+                .allMatch(peer -> peer.log().lastIndex() == n1.log().lastIndex()
+                        && peer.log().lastTerm() == n1.log().lastTerm()
+                        && peer.commitIndex() == n1.commitIndex());
     }
 
     private Text describeStall() {
@@ -200,25 +180,19 @@ final class RaftFinalChecks {
                 .map(peer -> Text.of(
                         "raft-spec.follower-log",
                         peer.name(),
-                        peer.state().log().describeEnd(),
+                        peer.log().describeEnd(),
                         peer.state().commitIndex()))
                 .toList();
+        Text end = n1.log().describeEnd();
         return Text.of(
-                "raft-spec.followers-lag",
-                n1.term(),
-                n1.log().describeEnd(),
-                n1.commitIndex(),
-                RECOVERY_SECONDS,
-                Text.sentences(logs));
+                "raft-spec.followers-lag", n1.term(), end, n1.commitIndex(), RECOVERY_SECONDS, Text.sentences(logs));
     }
 
     /** A server must soon close all snapshots when it does not send them any more. */
     private void expectSnapshotsClosed(Text reason) {
-        Supplier<Text> facts = () -> Text.of(
-                "raft-spec.snapshots-open",
-                reason,
-                CLEANUP_TIMEOUT / MILLI,
-                n1.server().openSnapshots());
-        require(test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0), Property.SIZE_BUDGET, facts);
+        test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0);
+        int open = n1.server().openSnapshots();
+        Supplier<Text> facts = () -> Text.of("raft-spec.snapshots-open", reason, CLEANUP_TIMEOUT / MILLI, open);
+        require(open == 0, Property.SIZE_BUDGET, facts);
     }
 }

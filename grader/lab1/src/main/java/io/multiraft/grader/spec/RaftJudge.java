@@ -59,11 +59,6 @@ final class RaftJudge implements Observer {
         this.snapshotRules = new RaftSnapshotRules(n1, electionRules, leaderRules, commitRules);
     }
 
-    /** What the specification knows about the server. */
-    ServerState state() {
-        return n1.state();
-    }
-
     /** Whether the server has replied to {@code request}. */
     boolean hasReplied(Message request) {
         return repliedTo.contains(request);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** The rules for what a leader sends: heartbeats and entries. Tracks what its followers have acknowledged. */
 final class RaftLeaderRules {
@@ -127,22 +128,15 @@ final class RaftLeaderRules {
                     : matches
                             ? Text.of("raft-spec.must-contain", LogModel.describeEntries(prev + 1, last))
                             : Text.of("raft-spec.must-be-prev-term", log.term(prev));
-            throw violation(
-                    Property.LOG_MATCHING,
-                    Text.of(
-                            "raft-spec.request-differs-from-log",
-                            n1.term(),
-                            follower,
-                            prev,
-                            prevTerm,
-                            last - prev,
-                            difference));
+            long count = last - prev;
+            Text facts = Text.of(
+                    "raft-spec.request-differs-from-log", n1.term(), follower, prev, prevTerm, count, difference);
+            throw violation(Property.LOG_MATCHING, facts);
         }
         checkPayload(
                 "AppendEntries",
-                request.getEntriesList().stream()
-                        .map(entry -> entry.getCommand().size())
-                        .toList());
+                request.getEntriesList(),
+                entry -> entry.getCommand().size());
         checkNotAlreadyAcknowledged(follower, prev, last);
         Supplier<Text> wrongLeader = () -> Text.of("raft-spec.wrong-leader-in-request", request.getLeader());
         require(request.getLeader().equals("n1"), Property.LEADER_COMPLETENESS, wrongLeader);
@@ -152,11 +146,11 @@ final class RaftLeaderRules {
     }
 
     /** Step 1B, and 1D 8: limits the size of the entries or records in a request, unless there is only one. */
-    void checkPayload(String rpc, List<Integer> sizes) {
-        int bytes = sizes.stream().mapToInt(Integer::intValue).sum();
+    <T> void checkPayload(String rpc, List<T> items, ToIntFunction<T> size) {
+        int bytes = items.stream().mapToInt(size).sum();
         int limit = n1.options().maxPayloadBytes();
-        Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, sizes.size(), bytes, limit);
-        require(sizes.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
+        Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, items.size(), bytes, limit);
+        require(items.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
     }
 
     /** 1B 15: nextIndex is always higher than matchIndex, even after a stale reply. */

@@ -19,7 +19,6 @@ import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -57,13 +56,12 @@ final class RaftLogRules {
 
     private void checkProposal(Proposed proposed) {
         int size = proposed.command().size();
+        int limit = n1.options().maxCommandBytes();
         if (proposed.result() instanceof Proposal.Accepted accepted) {
             Supplier<Text> acceptsWithoutLeadership =
                     () -> Text.of("raft-spec.accepts-without-leadership", name(n1.role()), n1.term());
             require(n1.role() == Role.LEADER, acceptsWithoutLeadership);
-            Supplier<Text> acceptsLargeCommand = () -> Text.of(
-                    "raft-spec.accepts-large-command", size, n1.options().maxCommandBytes());
-            require(size <= n1.options().maxCommandBytes(), Property.SIZE_BUDGET, acceptsLargeCommand);
+            require(size <= limit, Property.SIZE_BUDGET, () -> Text.of("raft-spec.accepts-large-command", size, limit));
             if (accepted.index() == n1.log().lastIndex() + 2) {
                 appendNoOp();
             }
@@ -71,7 +69,7 @@ final class RaftLogRules {
             Supplier<Text> wrongEntry =
                     () -> Text.of("raft-spec.wrong-proposed-entry", accepted.index(), accepted.term(), next, n1.term());
             require(accepted.index() == next && accepted.term() == n1.term(), wrongEntry);
-            appendToLeadersLog(proposed.command());
+            n1.become(n1.state().withNewEntry(proposed.command()));
         } else if (proposed.result() instanceof Proposal.NotLeader notLeader) {
             Optional<String> hint = notLeader.leaderHint().map(Object::toString);
             require(n1.role() != Role.LEADER, () -> Text.of("raft-spec.leader-refuses-command", n1.term()));
@@ -80,25 +78,14 @@ final class RaftLogRules {
                     Text.of("raft-spec.wrong-leader-hint", n1.term(), describeLeader(known), describeLeader(hint));
             require(hint.equals(known), wrongHint);
         } else {
-            Supplier<Text> refusesSmallCommand = () -> Text.of(
-                    "raft-spec.refuses-small-command", size, n1.options().maxCommandBytes());
-            require(size > n1.options().maxCommandBytes(), refusesSmallCommand);
+            require(size > limit, () -> Text.of("raft-spec.refuses-small-command", size, limit));
         }
     }
 
     /** A leader needs at most one no-op in its term, see 2D 1. */
     private void appendNoOp() {
         require(termsWithNoOp.add(n1.term()), Property.SIZE_BUDGET, () -> Text.of("raft-spec.second-no-op", n1.term()));
-        appendToLeadersLog(ByteString.EMPTY);
-    }
-
-    private void appendToLeadersLog(ByteString command) {
-        n1.become(n1.state()
-                .withLog(n1.log()
-                        .plus(List.of(LogEntry.newBuilder()
-                                .setTerm(n1.term())
-                                .setCommand(command)
-                                .build()))));
+        n1.become(n1.state().withNewEntry(ByteString.EMPTY));
     }
 
     private void checkLog(RaftStatus status, long installedIndex) {

@@ -85,17 +85,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 SimRandom.of(seed, 0x42415443).nextBoolean());
         this.config = new RaftConfig(
                 IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList(), options);
-        this.n1 = new JudgedServer(
-                simulation,
-                () -> server,
-                config.members().stream().skip(1).map(Address::text).toList(),
-                options);
+        this.n1 = new JudgedServer(simulation, () -> server, config);
         this.judge = new RaftJudge(n1, profile == RaftTestProfile.PERSISTENCE);
-        this.readJudge = new ReadJudge(simulation, judge, size);
+        this.readJudge = new ReadJudge(n1);
         this.peersGiveHints = random.nextBoolean();
         boolean examinesConstantReads = profile == RaftTestProfile.READS && random.chancePermille(250);
         this.extraChecks = new RaftFinalChecks.Extras(examinesElectionTimer, examinesVote, examinesConstantReads);
-        this.leaders = new ScriptedRaftLeaders(this, judge, profile, peers);
+        this.leaders = new ScriptedRaftLeaders(this, n1, judge, profile, peers);
         this.followers = new ScriptedRaftFollowers(this, n1, peers);
     }
 
@@ -115,10 +111,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         simulation.addObserver(judge);
         simulation.addObserver(readJudge);
         simulation.addObserver(followers);
-        config.members().stream()
-                .skip(1)
-                .forEach(address ->
-                        peers.add(new ScriptedRaftPeer(simulation.addScriptedPeer(address), peersGiveHints)));
+        for (String peer : n1.peers()) {
+            peers.add(new ScriptedRaftPeer(simulation.addScriptedPeer(new Address(peer)), peersGiveHints));
+        }
         simulation.addNode(SERVER, report -> {
             server = new InspectedServer(factory, config, proposesInCallbacks, report);
             return server;
@@ -199,10 +194,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         long term = n1.term();
         recordWait(millis, () -> run(millis * MILLI));
         if (n1.role() != before || n1.term() != term) {
-            record(Text.of(
-                    "raft-spec.new-role",
-                    n1.role() == Role.LEADER ? Text.of("raft-spec.a-leader") : JudgedServer.name(n1.role()),
-                    n1.term()));
+            Text role = n1.role() == Role.LEADER ? Text.of("raft-spec.a-leader") : JudgedServer.name(n1.role());
+            record(Text.of("raft-spec.new-role", role, n1.term()));
         }
     }
 

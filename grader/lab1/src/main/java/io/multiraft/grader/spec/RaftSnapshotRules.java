@@ -4,7 +4,9 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.spec.JudgedServer.require;
+import static io.multiraft.grader.spec.JudgedServer.violation;
 
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
 import io.multiraft.grader.text.Text;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /** The rules for the chunks of snapshots that the server receives and sends (step 1D). */
 final class RaftSnapshotRules {
@@ -98,9 +99,7 @@ final class RaftSnapshotRules {
             return new ReplyCheck(false, reply -> {
                 InstallSnapshotReply actual = reply.parse(InstallSnapshotReply.parser());
                 checkReplyTerm(message, actual.getTerm(), term);
-                Supplier<Text> acceptsOlderChunk =
-                        () -> Text.of("raft-spec.accepts-older-chunk", term, chunk.getTerm());
-                require(!actual.getDone(), acceptsOlderChunk);
+                require(!actual.getDone(), () -> Text.of("raft-spec.accepts-older-chunk", term, chunk.getTerm()));
             });
         }
         electionRules.adoptTerm(chunk.getTerm());
@@ -108,11 +107,10 @@ final class RaftSnapshotRules {
         electionRules.resetElectionTimer();
         long index = chunk.getLastIncludedIndex();
         if (index <= commitRules.knownCommitIndex()) {
-            return new ReplyCheck(
-                    false,
-                    reply -> require(
-                            reply.parse(InstallSnapshotReply.parser()).getDone(),
-                            () -> Text.of("raft-spec.not-done-with-old-snapshot", index)));
+            return new ReplyCheck(false, reply -> {
+                boolean done = reply.parse(InstallSnapshotReply.parser()).getDone();
+                require(done, () -> Text.of("raft-spec.not-done-with-old-snapshot", index));
+            });
         }
         return new ReplyCheck(true, reply -> checkChunkReply(chunk, reply.parse(InstallSnapshotReply.parser())));
     }
@@ -199,48 +197,41 @@ final class RaftSnapshotRules {
             return;
         }
         long index = chunk.getLastIncludedIndex();
+        require(chunk.getLeader().equals("n1"), () -> Text.of("raft-spec.wrong-leader-in-chunk", chunk.getLeader()));
+        long term = chunk.getLastIncludedTerm();
         require(
                 index > 0
                         && index <= n1.server().appliedCommands().size()
-                        && n1.log().matches(index, chunk.getLastIncludedTerm())
-                        && chunk.getLeader().equals("n1"),
-                () -> chunk.getLeader().equals("n1")
-                        ? Text.of("raft-spec.snapshot-of-unapplied-entry", index, chunk.getLastIncludedTerm())
-                        : Text.of("raft-spec.wrong-leader-in-chunk", chunk.getLeader()));
+                        && n1.log().matches(index, term),
+                () -> Text.of("raft-spec.snapshot-of-unapplied-entry", index, term));
         leaderRules.checkPayload(
                 "InstallSnapshot",
-                chunk.getRecordsList().stream()
-                        .map(record ->
-                                record.getKey().size() + record.getValue().size())
-                        .toList());
+                chunk.getRecordsList(),
+                record -> record.getKey().size() + record.getValue().size());
         checkOffset(follower, chunk);
         List<SnapshotRecord> records = CommandList.ofLog(n1.log().prefix(index)).records();
         long end = chunk.getOffset() + chunk.getRecordsCount();
         boolean endsCorrectly = end <= records.size() && chunk.getDone() == (end == records.size());
-        require(
-                endsCorrectly
-                        && records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList()),
-                () -> Text.of(
-                        "raft-spec.wrong-chunk",
-                        index,
-                        chunk.getOffset(),
-                        chunk.getRecordsCount(),
-                        chunk.getDone() ? "done" : Text.of("raft-spec.not-done"),
-                        endsCorrectly
-                                ? Text.of("raft-spec.other-records")
-                                : Text.of("raft-spec.size-of-state", records.size())));
+        if (!endsCorrectly
+                || !records.subList((int) chunk.getOffset(), (int) end).equals(chunk.getRecordsList())) {
+            Object done = chunk.getDone() ? "done" : Text.of("raft-spec.not-done");
+            Text problem = endsCorrectly
+                    ? Text.of("raft-spec.other-records")
+                    : Text.of("raft-spec.size-of-state", records.size());
+            throw violation(
+                    Property.PROTOCOL,
+                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem));
+        }
     }
 
     /** 1D 9: a leader resends a lost chunk. It resends earlier chunks only if the follower asks for them. */
     private void checkOffset(String follower, InstallSnapshotRequest chunk) {
         long now = n1.nowMicros();
-        Optional<SentChunk> last = Optional.ofNullable(lastChunks.get(follower))
-                .filter(sent -> sent.isOfSameSnapshot(chunk) && now - sent.sentAt() <= CHUNK_TIMEOUT);
-        last.ifPresent(sent -> require(
-                chunk.getOffset() >= Math.min(sent.request().getOffset(), sent.nextOffset()),
-                () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), sent.nextOffset())));
-        lastChunks.put(
-                follower,
-                new SentChunk(chunk, now, last.map(SentChunk::nextOffset).orElse(0L)));
+        SentChunk last = lastChunks.get(follower);
+        boolean continues = last != null && last.isOfSameSnapshot(chunk) && now - last.sentAt() <= CHUNK_TIMEOUT;
+        require(
+                !continues || chunk.getOffset() >= Math.min(last.request().getOffset(), last.nextOffset()),
+                () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), last.nextOffset()));
+        lastChunks.put(follower, new SentChunk(chunk, now, continues ? last.nextOffset() : 0));
     }
 }

@@ -42,12 +42,14 @@ final class RaftSpecification {
     static boolean grantsVote(ServerState server, RequestVoteRequest request) {
         return request.getTerm() == server.term()
                 && server.votedFor().map(request.getCandidate()::equals).orElse(true)
-                && isUpToDate(request.getLastLogIndex(), request.getLastLogTerm(), server.log());
+                && isUpToDate(request, server.log());
     }
 
-    /** Whether a log with this last entry is at least as up-to-date as {@code log} (end of §5.4.1). */
-    static boolean isUpToDate(long lastLogIndex, long lastLogTerm, LogModel log) {
-        return lastLogTerm > log.lastTerm() || (lastLogTerm == log.lastTerm() && lastLogIndex >= log.lastIndex());
+    /** Whether the candidate's log is at least as up-to-date as {@code log} (end of §5.4.1). */
+    static boolean isUpToDate(RequestVoteRequest request, LogModel log) {
+        long lastTerm = request.getLastLogTerm();
+        return lastTerm > log.lastTerm()
+                || (lastTerm == log.lastTerm() && request.getLastLogIndex() >= log.lastIndex());
     }
 
     // ==== AppendEntries RPC ==========================================================================================

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.RaftStep.AllReply;
 import io.multiraft.grader.spec.RaftStep.AppendEntries;
@@ -24,25 +26,33 @@ import io.multiraft.grader.spec.RaftStep.RequestVoteAndLose;
 import io.multiraft.grader.spec.RaftStep.Restart;
 import io.multiraft.grader.spec.RaftStep.Wait;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Draws the steps of a {@link RaftModelTest}: single random steps, and sequences that lead to rare situations. */
 final class RaftStepGenerator {
-    /** The kinds of {@link RaftStep} that a profile can list. */
+    /** The kinds of {@link RaftStep}, with their weights in the profiles of the steps 1A, 1B, 1C, 1D and 2D. */
     enum Kind {
-        REQUEST_VOTE,
-        APPEND_ENTRIES,
-        INSTALL_SNAPSHOT,
-        REPEAT_REQUEST,
-        REPLY,
-        DELIVER_LATE_REPLY,
-        REPLY_IN_HIGHER_TERM,
-        ALL_REPLY,
-        WAIT,
-        PROPOSE,
-        RESTART,
-        COMPACT,
-        READ
+        REQUEST_VOTE(2, 1, 2, 1, 1),
+        APPEND_ENTRIES(1, 3, 3, 3, 1),
+        INSTALL_SNAPSHOT(0, 0, 0, 4, 0),
+        REPEAT_REQUEST(1, 2, 1, 2, 0),
+        REPLY(2, 2, 1, 1, 2),
+        ALL_REPLY(1, 2, 2, 2, 1),
+        REPLY_IN_HIGHER_TERM(1, 1, 1, 1, 1),
+        DELIVER_LATE_REPLY(1, 1, 1, 1, 2),
+        WAIT(3, 2, 2, 2, 1),
+        PROPOSE(0, 2, 1, 1, 1),
+        RESTART(0, 0, 2, 1, 0),
+        COMPACT(0, 0, 0, 2, 0),
+        READ(0, 0, 0, 0, 3);
+
+        private final ImmutableMap<RaftTestProfile, Integer> weights;
+
+        Kind(int... weights) {
+            List<RaftTestProfile> profiles = List.of(RaftTestProfile.values());
+            this.weights = Maps.toMap(profiles, profile -> weights[profiles.indexOf(profile)]);
+        }
     }
 
     private static final int MAX_STEPS = 30;
@@ -82,13 +92,16 @@ final class RaftStepGenerator {
     }
 
     List<RaftStep> drawSteps() {
+        List<Kind> kinds = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            kinds.addAll(Collections.nCopies(kind.weights.get(profile), kind));
+        }
         int count = 1 + random.nextInt(MAX_STEPS);
         while (steps.size() < count) {
             if (random.chancePermille(ELECTION_PERMILLE)) {
                 addElection();
             } else {
-                steps.add(drawStep(
-                        profile.kinds().get(random.nextInt(profile.kinds().size()))));
+                steps.add(drawStep(kinds.get(random.nextInt(kinds.size()))));
             }
         }
         return steps;

@@ -4,12 +4,12 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.spec.JudgedServer.require;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.ReadIndex;
@@ -25,20 +25,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Checks that the results of {@code readIndex} on the server under test, {@code n1}, follow rules 1 to 4 of step 2D. It
- * asks {@link RaftJudge} what is committed, so the {@code RaftJudge} must observe each event before this judge does.
+ * relies on {@link RaftJudge} for what is committed, so that judge must observe each event before this one does.
  */
 final class ReadJudge implements Observer {
 
-    private static final long MICROS_PER_MILLI = 1_000;
-
-    /**
-     * How long a server that is not the leader may take to reject a read.
-     */
-    private static final long MAX_REJECTION_DELAY_MICROS = 20 * MICROS_PER_MILLI;
+    /** How long a server that is not the leader may take to reject a read. */
+    private static final long MAX_REJECTION_DELAY_MICROS = 20 * JudgedServer.MILLI;
 
     /** A read, with its result if there is one. */
     static final class Read {
@@ -78,31 +73,24 @@ final class ReadJudge implements Observer {
         }
     }
 
-    private final Simulation simulation;
-    private final RaftJudge raftJudge;
-    private final int majority;
+    private final JudgedServer n1;
 
     /** Reads that have no result yet, or whose result has not been checked yet. */
     private final List<Read> pending = new ArrayList<>();
 
-    /** The term of each AppendEntries and InstallSnapshot request that n1 has sent. */
-    private final Map<Message, Long> termByRequest = new HashMap<>();
-
-    /** For each of these requests, its position in the order of sending, starting at 0. */
+    /** For each AppendEntries and InstallSnapshot that n1 has sent: its position in the order of sending, from 0. */
     private final Map<Message, Long> sendOrder = new HashMap<>();
 
     private SimNode node;
     private int readCount;
 
-    ReadJudge(Simulation simulation, RaftJudge raftJudge, int groupSize) {
-        this.simulation = simulation;
-        this.raftJudge = raftJudge;
-        this.majority = RaftSpecification.majority(groupSize);
+    ReadJudge(JudgedServer n1) {
+        this.n1 = n1;
     }
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        Read read = new Read(++readCount, raftJudge.state(), sendOrder.size());
+        Read read = new Read(++readCount, n1.state(), sendOrder.size());
         pending.add(read);
         return read;
     }
@@ -128,15 +116,15 @@ final class ReadJudge implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply() || message.methodName().equals("RequestVote")) {
-            return;
+        if (!message.isReply() && !message.methodName().equals("RequestVote")) {
+            sendOrder.put(message, (long) sendOrder.size());
         }
-        sendOrder.put(message, (long) sendOrder.size());
-        termByRequest.put(
-                message,
-                message.methodName().equals("AppendEntries")
-                        ? message.parse(AppendEntriesRequest.parser()).getTerm()
-                        : message.parse(InstallSnapshotRequest.parser()).getTerm());
+    }
+
+    private static long termOf(Message request) {
+        return request.methodName().equals("AppendEntries")
+                ? request.parse(AppendEntriesRequest.parser()).getTerm()
+                : request.parse(InstallSnapshotRequest.parser()).getTerm();
     }
 
     /**
@@ -145,13 +133,12 @@ final class ReadJudge implements Observer {
      */
     @Override
     public void onDeliver(Message message) {
-        Long term = message.isReply() ? termByRequest.get(message.request()) : null;
-        if (term == null || node.ignores(message, simulation.nowMicros())) {
+        Long position = message.isReply() ? sendOrder.get(message.request()) : null;
+        if (position == null || node.ignores(message, n1.nowMicros())) {
             return;
         }
         for (Read read : pending) {
-            if (term == read.stateAtArrival.term()
-                    && sendOrder.get(message.request()) >= read.requestsSentBeforeArrival) {
+            if (position >= read.requestsSentBeforeArrival && termOf(message.request()) == read.stateAtArrival.term()) {
                 read.confirmedBy.add(message.from().text());
             }
         }
@@ -166,18 +153,17 @@ final class ReadJudge implements Observer {
     /** Checks each new result, and reports a violation if n1 takes too long to reject a read. */
     void judgePendingReads() {
         for (Read read : pending) {
-            boolean hasBeenLeaderSinceArrival = raftJudge.state().role() == Role.LEADER
-                    && raftJudge.state().term() == read.stateAtArrival.term()
+            boolean hasBeenLeaderSinceArrival = n1.role() == Role.LEADER
+                    && n1.term() == read.stateAtArrival.term()
                     && read.stateAtArrival.role() == Role.LEADER;
             if (!hasBeenLeaderSinceArrival && read.mustRejectSinceMicros.isEmpty()) {
-                read.mustRejectSinceMicros = OptionalLong.of(simulation.nowMicros());
+                read.mustRejectSinceMicros = OptionalLong.of(n1.nowMicros());
             }
             Supplier<Text> facts = () -> Text.of("raft-spec.read-not-rejected", read.number, whyNotLeader(read));
             require(
                     read.result != null
                             || hasBeenLeaderSinceArrival
-                            || simulation.nowMicros() - read.mustRejectSinceMicros.getAsLong()
-                                    <= MAX_REJECTION_DELAY_MICROS,
+                            || n1.nowMicros() - read.mustRejectSinceMicros.getAsLong() <= MAX_REJECTION_DELAY_MICROS,
                     Property.LIVENESS,
                     facts);
             if (read.result instanceof ReadIndex.Ready ready) {
@@ -196,42 +182,38 @@ final class ReadJudge implements Observer {
     }
 
     private void judgeReady(Read read, long index) {
-        UnaryOperator<Text> but = problem -> Text.of("raft-spec.wrong-read-index", index, read.number, problem);
         ServerState atArrival = read.stateAtArrival;
-        require(
-                atArrival.role() == Role.LEADER
-                        && read.statusAtResult.role() == Role.LEADER
-                        && read.statusAtResult.term() == atArrival.term(),
-                Property.LINEARIZABILITY,
-                () -> but.apply(whyNotLeader(read)));
-        int confirmations = 1 + read.confirmedBy.size();
-        require(
-                confirmations >= majority,
-                Property.LINEARIZABILITY,
-                () -> but.apply(Text.of(
-                        "raft-spec.read-unconfirmed",
-                        confirmations == 1
-                                ? Text.of("raft-spec.no-other-server")
-                                : Text.of("raft-spec.only-other-servers", confirmations - 1),
-                        majority - 1)));
-        LogModel log = raftJudge.state().log();
-        long committed = raftJudge.state().commitIndex();
-        require(
-                log.term(committed) == atArrival.term(),
-                Property.LINEARIZABILITY,
-                () -> but.apply(Text.of("raft-spec.read-before-own-commit", atArrival.term())));
+        if (atArrival.role() != Role.LEADER
+                || read.statusAtResult.role() != Role.LEADER
+                || read.statusAtResult.term() != atArrival.term()) {
+            throw wrongIndex(read, index, whyNotLeader(read));
+        }
+        int others = read.confirmedBy.size();
+        if (1 + others < n1.majority()) {
+            Text confirmers = others == 0
+                    ? Text.of("raft-spec.no-other-server")
+                    : Text.of("raft-spec.only-other-servers", others);
+            throw wrongIndex(read, index, Text.of("raft-spec.read-unconfirmed", confirmers, n1.majority() - 1));
+        }
+        LogModel log = n1.log();
+        if (log.term(n1.commitIndex()) != atArrival.term()) {
+            throw wrongIndex(read, index, Text.of("raft-spec.read-before-own-commit", atArrival.term()));
+        }
         // the entries of earlier terms are a prefix of the log, so their count is the index of the last of them
         long lastIndexOfEarlierTerms = log.entries().stream()
                 .filter(entry -> entry.getTerm() < atArrival.term())
                 .count();
         long lowestAllowedIndex = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
-        require(
-                index >= lowestAllowedIndex && index <= log.lastIndex(),
-                Property.LINEARIZABILITY,
-                () -> but.apply(
-                        index < lowestAllowedIndex
-                                ? Text.of("raft-spec.read-index-too-low", lowestAllowedIndex)
-                                : Text.of("raft-spec.read-index-too-high", log.lastIndex())));
+        if (index < lowestAllowedIndex) {
+            throw wrongIndex(read, index, Text.of("raft-spec.read-index-too-low", lowestAllowedIndex));
+        } else if (index > log.lastIndex()) {
+            throw wrongIndex(read, index, Text.of("raft-spec.read-index-too-high", log.lastIndex()));
+        }
+    }
+
+    private static Violation wrongIndex(Read read, long index, Text problem) {
+        return JudgedServer.violation(
+                Property.LINEARIZABILITY, Text.of("raft-spec.wrong-read-index", index, read.number, problem));
     }
 
     private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
@@ -254,7 +236,7 @@ final class ReadJudge implements Observer {
      * answering its requests.
      */
     Text describeUnansweredRead() {
-        return majority == 1
+        return n1.majority() == 1
                 ? Text.of("raft-spec.read-unanswered-alone", pending.get(0).number)
                 : Text.of("raft-spec.read-unanswered", pending.get(0).number);
     }

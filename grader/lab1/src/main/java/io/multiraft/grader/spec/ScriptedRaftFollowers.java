@@ -96,8 +96,7 @@ final class ScriptedRaftFollowers implements Observer {
     void replyInHigherTerm(Reply step) {
         ScriptedRaftPeer peer = step.peer().from(peers);
         if (!peer.requests().isEmpty()) {
-            long term = 1 + Math.max(peer.state().term(), n1.term());
-            peer.become(RaftSpecification.startElection(peer.state(), term, peer.name()));
+            peer.startElection(1 + Math.max(peer.term(), n1.term()));
             reply(step);
         }
     }
@@ -173,8 +172,7 @@ final class ScriptedRaftFollowers implements Observer {
         for (Message request : requests) {
             MessageLite reply = peer.handleRequest(request, n1.log());
             boolean isRejection = reply instanceof AppendEntriesReply append && !append.getSuccess();
-            boolean isLate = isRejection && hasRejected;
-            sendReply(peer, request, reply, isLate, isRecorded);
+            sendReply(peer, request, reply, /* isLate= */ isRejection && hasRejected, isRecorded);
             hasRejected |= isRejection;
         }
     }

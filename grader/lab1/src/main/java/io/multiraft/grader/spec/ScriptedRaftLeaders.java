@@ -23,7 +23,6 @@ import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
-import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -40,13 +39,20 @@ final class ScriptedRaftLeaders {
     private record Sent(MessageLite request, Text text, Supplier<ScriptedPeer.Call> resend) {}
 
     private final RaftModelTest test;
+    private final JudgedServer n1;
     private final RaftJudge judge;
     private final RaftTestProfile profile;
     private final List<ScriptedRaftPeer> peers;
     private final List<Sent> sent = new ArrayList<>();
 
-    ScriptedRaftLeaders(RaftModelTest test, RaftJudge judge, RaftTestProfile profile, List<ScriptedRaftPeer> peers) {
+    ScriptedRaftLeaders(
+            RaftModelTest test,
+            JudgedServer n1,
+            RaftJudge judge,
+            RaftTestProfile profile,
+            List<ScriptedRaftPeer> peers) {
         this.test = test;
+        this.n1 = n1;
         this.judge = judge;
         this.profile = profile;
         this.peers = peers;
@@ -66,18 +72,17 @@ final class ScriptedRaftLeaders {
     // ==== Elections ==================================================================================================
 
     private long termOf(ScriptedRaftPeer candidate, int termOffset) {
-        return Math.max(candidate.state().term() + 1, judge.state().term() + termOffset);
+        return Math.max(candidate.term() + 1, n1.term() + termOffset);
     }
 
     void requestVote(RequestVote step) {
         ScriptedRaftPeer candidate = step.candidate().from(peers);
         long term = termOf(candidate, step.termOffset());
         catchUp(candidate, step.missingEntries());
-        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
-        RequestVoteRequest request = voteRequest(candidate);
+        RequestVoteRequest request = startElection(candidate, term);
         int votes = step.reachesPeers() ? 1 + votesOfPeers(candidate, request) : 1;
         RequestVoteReply reply = requestVote(candidate, request);
-        if (votes + (reply.getVoteGranted() ? 1 : 0) >= majority()) {
+        if (votes + (reply.getVoteGranted() ? 1 : 0) >= n1.majority()) {
             candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
             test.recordResult(Text.of("raft-spec.peer-elected", candidate.name(), term));
         }
@@ -95,22 +100,19 @@ final class ScriptedRaftLeaders {
      * because all replies to it are lost, so nobody will ever see its log.
      */
     void requestVoteAndLose(ScriptedRaftPeer candidate, long term, int lastTermOffset, int lastIndexOffset) {
-        LogModel log = judge.state().log();
+        LogModel log = n1.log();
         long lastTerm = Math.max(0, Math.min(term - 1, log.lastTerm() + lastTermOffset));
         long lastIndex = lastTerm == 0 ? 0 : Math.max(1, log.lastIndex() + lastIndexOffset);
-        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
+        RequestVoteRequest.Builder request = startElection(candidate, term).toBuilder();
         requestVote(
                 candidate,
-                voteRequest(candidate).toBuilder()
-                        .setLastLogIndex(lastIndex)
-                        .setLastLogTerm(lastTerm)
-                        .build());
+                request.setLastLogIndex(lastIndex).setLastLogTerm(lastTerm).build());
     }
 
     /** Before its election, a peer may have received some entries of a leader. */
     private void catchUp(ScriptedRaftPeer peer, int missingEntries) {
         leaders().stream().filter(leader -> leader != peer).findFirst().ifPresent(leader -> {
-            long last = leader.state().log().lastIndex();
+            long last = leader.log().lastIndex();
             replicate(leader, peer, Math.max(0, last - missingEntries));
         });
     }
@@ -125,30 +127,27 @@ final class ScriptedRaftLeaders {
         return reply;
     }
 
-    private static RequestVoteRequest voteRequest(ScriptedRaftPeer candidate) {
+    /** Makes a peer a candidate in {@code term}; returns its request. */
+    private static RequestVoteRequest startElection(ScriptedRaftPeer candidate, long term) {
+        candidate.startElection(term);
         return RequestVoteRequest.newBuilder()
-                .setTerm(candidate.state().term())
+                .setTerm(candidate.term())
                 .setCandidate(candidate.name())
-                .setLastLogIndex(candidate.state().log().lastIndex())
-                .setLastLogTerm(candidate.state().log().lastTerm())
+                .setLastLogIndex(candidate.log().lastIndex())
+                .setLastLogTerm(candidate.log().lastTerm())
                 .build();
     }
 
     private int votesOfPeers(ScriptedRaftPeer candidate, RequestVoteRequest request) {
         int votes = 0;
         for (ScriptedRaftPeer peer : peers) {
-            if (peer != candidate) {
-                RaftSpecification.Transition<RequestVoteReply> transition =
-                        RaftSpecification.requestVote(peer.state(), request);
-                peer.become(transition.next());
-                votes += transition.reply().getVoteGranted() ? 1 : 0;
+            if (peer != candidate
+                    && peer.adopt(RaftSpecification.requestVote(peer.state(), request))
+                            .getVoteGranted()) {
+                votes++;
             }
         }
         return votes;
-    }
-
-    private int majority() {
-        return RaftSpecification.majority(peers.size() + 1);
     }
 
     private static void observeTerm(ScriptedRaftPeer peer, long term) {
@@ -161,8 +160,7 @@ final class ScriptedRaftLeaders {
     private List<ScriptedRaftPeer> leaders() {
         return peers.stream()
                 .filter(ScriptedRaftPeer::isLeader)
-                .sorted(Comparator.comparing(
-                        (ScriptedRaftPeer peer) -> -peer.state().term()))
+                .sorted(Comparator.comparing(ScriptedRaftPeer::term).reversed())
                 .toList();
     }
 
@@ -182,10 +180,8 @@ final class ScriptedRaftLeaders {
 
     /** Lets the peers elect {@code candidate} in a new term, if its log allows it. */
     private boolean elect(ScriptedRaftPeer candidate) {
-        long term =
-                1 + peers.stream().mapToLong(peer -> peer.state().term()).max().orElse(0);
-        candidate.become(RaftSpecification.startElection(candidate.state(), term, candidate.name()));
-        if (1 + votesOfPeers(candidate, voteRequest(candidate)) < majority()) {
+        long term = 1 + peers.stream().mapToLong(ScriptedRaftPeer::term).max().orElse(0);
+        if (1 + votesOfPeers(candidate, startElection(candidate, term)) < n1.majority()) {
             return false;
         }
         candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
@@ -205,9 +201,9 @@ final class ScriptedRaftLeaders {
                 commit(leader);
             }
         }
-        LogModel log = leader.state().log();
+        LogModel log = leader.log();
         long last = log.lastIndex();
-        long matching = log.commonPrefix(judge.state().log());
+        long matching = log.commonPrefix(n1.log());
         long wanted = switch (step.prev()) {
             case LAST_MATCH -> matching;
             case BEFORE_LAST_MATCH -> matching - 1;
@@ -230,14 +226,8 @@ final class ScriptedRaftLeaders {
         AppendEntriesRequest request = request(leader, prev, count);
         Text entries = count == 0 ? Text.of("raft-tests.heartbeat") : LogModel.describeEntries(prev + 1, prev + count);
         long prevTerm = request.getPrevLogTerm();
-        Text text = Text.of(
-                "raft-spec.sends-entries",
-                leader.name(),
-                request.getTerm(),
-                entries,
-                prev,
-                prevTerm,
-                request.getLeaderCommit());
+        long commit = request.getLeaderCommit();
+        Text text = Text.of("raft-spec.sends-entries", leader.name(), leader.term(), entries, prev, prevTerm, commit);
         AppendEntriesReply reply =
                 send(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), text);
         test.recordResult(reply.getSuccess() ? Text.of("raft-spec.accepts-this") : Text.of("raft-spec.rejects-this"));
@@ -251,31 +241,31 @@ final class ScriptedRaftLeaders {
     void completeLog() {
         ScriptedRaftPeer leader = peers.stream()
                 .sorted(Comparator.comparing(
-                                (ScriptedRaftPeer peer) -> -peer.state().log().lastTerm())
-                        .thenComparing(peer -> -peer.state().log().lastIndex()))
+                                (ScriptedRaftPeer peer) -> -peer.log().lastTerm())
+                        .thenComparing(peer -> -peer.log().lastIndex()))
                 .filter(this::elect)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("the peers cannot elect a leader"));
-        if (judge.state().term() > leader.state().term()) {
-            observeTerm(leader, judge.state().term());
+        if (n1.term() > leader.term()) {
+            observeTerm(leader, n1.term());
             elect(leader);
         }
-        long matching = leader.state().log().commonPrefix(judge.state().log());
-        if (matching < leader.state().log().lastIndex()) {
+        long matching = leader.log().commonPrefix(n1.log());
+        if (matching < leader.log().lastIndex()) {
             appendEntries(leader, matching + 1, 0);
         }
         appendEntries(leader, matching, 0);
         if (profile.hasEntries()) {
             appendNewEntries(leader, 1);
             commit(leader);
-            appendEntries(leader, matching, leader.state().log().lastIndex() - matching);
+            appendEntries(leader, matching, leader.log().lastIndex() - matching);
         }
     }
 
     private static AppendEntriesRequest request(ScriptedRaftPeer leader, long prev, long count) {
-        LogModel log = leader.state().log();
+        LogModel log = leader.log();
         return AppendEntriesRequest.newBuilder()
-                .setTerm(leader.state().term())
+                .setTerm(leader.term())
                 .setLeader(leader.name())
                 .setPrevLogIndex(prev)
                 .setPrevLogTerm(log.term(prev))
@@ -285,14 +275,9 @@ final class ScriptedRaftLeaders {
     }
 
     private void appendNewEntries(ScriptedRaftPeer leader, int count) {
-        List<LogEntry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            entries.add(LogEntry.newBuilder()
-                    .setTerm(leader.state().term())
-                    .setCommand(test.newCommand(CommandSize.USUAL))
-                    .build());
+            leader.become(leader.state().withNewEntry(test.newCommand(CommandSize.USUAL)));
         }
-        leader.become(leader.state().withLog(leader.state().log().plus(entries)));
     }
 
     /** A leader copies its log to the other peers, and commits it if a majority has it even without n1. */
@@ -305,7 +290,7 @@ final class ScriptedRaftLeaders {
                 copies++;
             }
         }
-        if (copies >= majority() && state.log().lastTerm() == state.term()) {
+        if (copies >= n1.majority() && state.log().lastTerm() == state.term()) {
             leader.become(state.withCommitIndex(last));
         }
     }
@@ -313,10 +298,8 @@ final class ScriptedRaftLeaders {
     /** A leader copies the first {@code count} entries of its log to another peer; false if the peer rejects them. */
     private static boolean replicate(ScriptedRaftPeer leader, ScriptedRaftPeer peer, long count) {
         AppendEntriesRequest request = request(leader, 0, count);
-        RaftSpecification.Transition<AppendEntriesReply> transition =
-                RaftSpecification.appendEntries(peer.state(), request);
-        peer.become(transition.next());
-        return transition.reply().getSuccess();
+        return peer.adopt(RaftSpecification.appendEntries(peer.state(), request))
+                .getSuccess();
     }
 
     // ==== Snapshots and repeated requests ============================================================================
@@ -332,7 +315,7 @@ final class ScriptedRaftLeaders {
         if (index <= 0) {
             return;
         }
-        LogModel log = leader.state().log().prefix(index);
+        LogModel log = leader.log().prefix(index);
         List<SnapshotRecord> records = CommandList.ofLog(log).records();
         long next = Math.min(judge.snapshotRules().nextOffset(), records.size() - 1);
         int offset = (int)
@@ -344,7 +327,7 @@ final class ScriptedRaftLeaders {
                 };
         int end = offset + Math.min(records.size() - offset, step.maxRecords());
         InstallSnapshotRequest chunk = InstallSnapshotRequest.newBuilder()
-                .setTerm(leader.state().term())
+                .setTerm(leader.term())
                 .setLeader(leader.name())
                 .setLastIncludedIndex(index)
                 .setLastIncludedTerm(log.lastTerm())
@@ -383,7 +366,7 @@ final class ScriptedRaftLeaders {
         return peers.stream()
                 .filter(peer -> peer.state().commitIndex() >= index)
                 .findFirst()
-                .map(peer -> peer.state().log().prefix(index))
+                .map(peer -> peer.log().prefix(index))
                 .orElseThrow();
     }
 }

@@ -46,6 +46,18 @@ final class ScriptedRaftPeer {
         return state;
     }
 
+    long term() {
+        return state.term();
+    }
+
+    LogModel log() {
+        return state.log();
+    }
+
+    void startElection(long term) {
+        state = RaftSpecification.startElection(state, term, name());
+    }
+
     void become(ServerState next) {
         state = next;
     }
@@ -78,15 +90,14 @@ final class ScriptedRaftPeer {
         snapshotRecords = Math.min(snapshotRecords, count);
     }
 
-    private MessageLite adopt(RaftSpecification.Transition<? extends MessageLite> transition) {
+    /** Takes the next state of {@code transition}, and returns its reply. */
+    <R> R adopt(RaftSpecification.Transition<R> transition) {
         state = transition.next();
         return transition.reply();
     }
 
     private MessageLite appendEntries(AppendEntriesRequest request) {
-        RaftSpecification.Transition<AppendEntriesReply> transition = RaftSpecification.appendEntries(state, request);
-        AppendEntriesReply reply = transition.reply();
-        state = transition.next();
+        AppendEntriesReply reply = adopt(RaftSpecification.appendEntries(state, request));
         if (!givesHints || reply.getSuccess() || request.getTerm() < state.term()) {
             return reply;
         }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.raft.Role;
+import io.multiraft.raft.rpc.LogEntry;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +26,12 @@ record ServerState(
 
     ServerState withLog(LogModel newLog) {
         return new ServerState(role, term, votedFor, leader, newLog, commitIndex);
+    }
+
+    /** The same leader after it has appended {@code command} to its log. */
+    ServerState withNewEntry(ByteString command) {
+        LogEntry entry = LogEntry.newBuilder().setTerm(term).setCommand(command).build();
+        return withLog(log.plus(List.of(entry)));
     }
 
     ServerState withCommitIndex(long index) {

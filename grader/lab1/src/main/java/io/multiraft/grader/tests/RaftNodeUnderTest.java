@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.campaign.ReplicaGroup;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.RaftMonitor;
@@ -56,6 +57,7 @@ import java.util.stream.IntStream;
  * messages that the test tells it to send. Messages arrive in order, after half a millisecond.
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
+    private static final Address NODE = RaftHarness.address(1);
     private static final long REPLY_TIMEOUT_MICROS = 500_000;
     private static final long VOTE_REQUEST_TIMEOUT_MICROS = 3_000_000;
 
@@ -83,11 +85,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Boots the node in {@code simulation}, whose network must deliver messages in order. */
     RaftNodeUnderTest(Simulation simulation, RaftFactory factory, int groupSize, boolean persistenceRequired) {
         super(simulation);
-        this.members = IntStream.rangeClosed(1, groupSize)
-                .mapToObj(RaftHarness::address)
-                .toList();
-        this.monitor = new RaftMonitor(simulation, groupSize, persistenceRequired);
-        simulation.addObserver(monitor);
+        ReplicaGroup group = ReplicaGroup.createObserved(simulation, groupSize, persistenceRequired);
+        this.members = group.servers();
+        this.monitor = group.monitor();
         simulation.addObserver(new Observer() {
             @Override
             public void onBoot(SimNode node) {
@@ -102,13 +102,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
             @Override
             public void onSend(Message message) {
-                if (!message.isReply()
-                        && message.from().equals(members.get(0))
-                        && message.methodName().equals("RequestVote")) {
+                boolean isRequestOfNode = !message.isReply() && message.from().equals(NODE);
+                if (isRequestOfNode && message.methodName().equals("RequestVote")) {
                     recordElection(message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
-                } else if (!message.isReply()
-                        && message.from().equals(members.get(0))
-                        && message.methodName().equals("AppendEntries")) {
+                } else if (isRequestOfNode && message.methodName().equals("AppendEntries")) {
                     recordSentEntries(message.parse(AppendEntriesRequest.parser()));
                 } else if (message.isReply()
                         && message.methodName().equals("AppendEntries")
@@ -128,7 +125,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         RaftConfig config = new RaftConfig(members, RaftOptions.DEFAULT);
         // creates the factory at each boot, because a test may have changed entriesPerCompaction
         simulation.addNode(
-                members.get(0),
+                NODE,
                 report -> RaftHarness.nodeFactory(factory, config, entriesPerCompaction)
                         .create(report));
     }
@@ -212,7 +209,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     private <Q extends MessageLite, R extends MessageLite> R call(
             int peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser) {
-        ScriptedPeer.Call pending = peer(peer).send(members.get(0), rpc, request);
+        ScriptedPeer.Call pending = peer(peer).send(NODE, rpc, request);
         simulation.runUntil(
                 simulation.nowMicros() + REPLY_TIMEOUT_MICROS,
                 () -> pending.reply(parser).isPresent());
@@ -413,7 +410,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     public Optional<RaftHarness.ProposedEntry> propose(String command) {
         List<RaftHarness.ProposedEntry> accepted = new ArrayList<>();
         simulation.submit(
-                members.get(0),
+                NODE,
                 RaftHarness.PROPOSE,
                 ByteString.copyFromUtf8(command),
                 result -> RaftHarness.decodeProposedEntry(result).ifPresent(accepted::add));
@@ -430,14 +427,14 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Size of everything that the node stores apart from the records of the state machine, in bytes. */
     public long raftStateBytes() {
-        return RaftHarness.raftBytes(simulation.node(members.get(0)).currentImage());
+        return RaftHarness.raftBytes(simulation.node(NODE).currentImage());
     }
 
     /** Requests a read index from the node, without waiting. */
     public PendingResult<ReadIndex> readIndex() {
         PendingResult<ReadIndex> pending = new PendingResult<>();
         simulation.submit(
-                members.get(0),
+                NODE,
                 RaftHarness.READ_INDEX,
                 ByteString.EMPTY,
                 result -> pending.complete(RaftHarness.decodeReadIndex(result)));
@@ -446,7 +443,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** The highest index that the node has applied. */
     public long lastApplied() {
-        return monitor.appliedIndex(members.get(0));
+        return monitor.appliedIndex(NODE);
     }
 
     /** The command that the node applied at {@code index}; the empty string if there is none. */
@@ -466,8 +463,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Crashes the node and restarts it immediately. */
     public void restart() {
-        simulation.powerOff(simulation.node(members.get(0)), 0);
-        simulation.powerOn(simulation.node(members.get(0)));
+        simulation.powerOff(simulation.node(NODE), 0);
+        simulation.powerOn(simulation.node(NODE));
     }
 
     /** Fails the run unless {@code holds}; {@code facts} says what happened, {@code rule} what must happen. */
@@ -482,7 +479,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 property,
                 () -> Text.concat(
                         Text.sentences(facts.asSentence(), unexpectedElection(), rule),
-                        Text.of("raft.about-server", members.get(0))));
+                        Text.of("raft.about-server", NODE)));
     }
 
     /** Like {@link #require(boolean, Text, Text)}, with words that are not in the catalogue. */

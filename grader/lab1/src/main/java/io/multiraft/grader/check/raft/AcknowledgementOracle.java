@@ -124,9 +124,7 @@ final class AcknowledgementOracle extends RaftOracle {
             long entryTerm = request.getEntriesCount() == 0
                     ? request.getPrevLogTerm()
                     : request.getEntries(request.getEntriesCount() - 1).getTerm();
-            recordLog(
-                    message.from(),
-                    new AcknowledgedLog(request.getTerm(), index, entryTerm, request.getLeader(), message));
+            recordLog(new AcknowledgedLog(request.getTerm(), index, entryTerm, request.getLeader(), message));
         } else {
             checkRejection(message, request);
         }
@@ -172,18 +170,14 @@ final class AcknowledgementOracle extends RaftOracle {
     @Override
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {
         if (reply.getDone() && reply.getTerm() == request.getTerm()) {
-            recordLog(
-                    message.from(),
-                    new AcknowledgedLog(
-                            request.getTerm(),
-                            request.getLastIncludedIndex(),
-                            request.getLastIncludedTerm(),
-                            request.getLeader(),
-                            message));
+            long index = request.getLastIncludedIndex();
+            long entryTerm = request.getLastIncludedTerm();
+            recordLog(new AcknowledgedLog(request.getTerm(), index, entryTerm, request.getLeader(), message));
         }
     }
 
-    private void recordLog(Address node, AcknowledgedLog log) {
+    private void recordLog(AcknowledgedLog log) {
+        Address node = log.reply().from();
         AcknowledgedLog before = logs.get(node);
         if (before == null || log.term() > before.term() || log.index() > before.index()) {
             confirmationCount++;

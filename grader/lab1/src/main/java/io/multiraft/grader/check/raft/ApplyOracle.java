@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -14,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +40,7 @@ final class ApplyOracle extends RaftOracle {
     private final Map<Address, Long> appliedIndex = new HashMap<>();
 
     /** By index: restored states that cannot be verified yet, because no server was seen to apply that index. */
-    private final TreeMap<Long, List<RestoredState>> unverifiedStates = new TreeMap<>();
+    private final ListMultimap<Long, RestoredState> unverifiedStates = ArrayListMultimap.create();
 
     private final Simulation simulation;
     private int snapshotsInstalled;
@@ -94,7 +95,7 @@ final class ApplyOracle extends RaftOracle {
         if (index <= hashes.size()) {
             verify(index, state);
         } else {
-            unverifiedStates.computeIfAbsent(index, key -> new ArrayList<>()).add(state);
+            unverifiedStates.put(index, state);
         }
     }
 
@@ -130,18 +131,14 @@ final class ApplyOracle extends RaftOracle {
         appliedIndex.put(node.address(), index);
         AppliedCommand before =
                 commands.putIfAbsent(index, new AppliedCommand(command, node.address(), simulation.eventCount()));
-        if (before != null) {
-            Supplier<Text> facts = () -> Text.of(
-                    "raft.applied-different-commands",
-                    node,
-                    describe(command),
-                    index,
-                    before.server(),
-                    describe(before.command()),
-                    before.event());
-            Violation.require(before.command().equals(command), Property.STATE_MACHINE_SAFETY, facts);
-        } else {
+        if (before == null) {
             extendHashes();
+        } else if (!before.command().equals(command)) {
+            Text applied = describe(command);
+            Text other = describe(before.command());
+            Text facts = Text.of(
+                    "raft.applied-different-commands", node, applied, index, before.server(), other, before.event());
+            throw new Violation(Property.STATE_MACHINE_SAFETY, facts);
         }
     }
 
@@ -151,10 +148,7 @@ final class ApplyOracle extends RaftOracle {
             long index = hashes.size() + 1L;
             long hash = hashes.isEmpty() ? StateHash.INITIAL : hashes.get(hashes.size() - 1);
             hashes.add(StateHash.next(hash, index, commands.get(index).command()));
-            List<RestoredState> unverified = unverifiedStates.remove(index);
-            if (unverified != null) {
-                unverified.forEach(state -> verify(index, state));
-            }
+            unverifiedStates.removeAll(index).forEach(state -> verify(index, state));
         }
     }
 

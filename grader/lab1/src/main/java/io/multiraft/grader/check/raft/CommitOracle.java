@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,9 +35,6 @@ import java.util.function.Supplier;
  * </ul>
  */
 final class CommitOracle extends RaftOracle {
-
-    /** The leader of a term, with the highest index that each follower has confirmed to it. */
-    private record Leadership(Address leader, Map<Address, Long> matchIndex) {}
 
     /** What a follower knows about the leader's log, and the highest index that it may apply ({@code commitIndex}). */
     private static final class Follower {
@@ -57,10 +53,12 @@ final class CommitOracle extends RaftOracle {
     private final Simulation simulation;
     private final ObservedGroup group;
     private final LogMatchingOracle logs;
-    private final Map<Long, Leadership> leaderships = new HashMap<>();
+    /** By term and follower: the highest index that the follower has confirmed to the leader of this term. */
+    private final Map<Long, Map<Address, Long>> matchIndices = new HashMap<>();
+
     private final Map<Address, Long> lastLedTerm = new HashMap<>();
     private final Map<Address, Follower> followers = new HashMap<>();
-    private final Map<Address, List<Long>> appliedInEvent = new HashMap<>();
+    private final Map<Address, Long> lastAppliedInEvent = new HashMap<>();
     private final Map<Candidacy, RequestVoteRequest> candidacies = new HashMap<>();
 
     /** The committed entries; the first one has index 1. */
@@ -96,11 +94,7 @@ final class CommitOracle extends RaftOracle {
     }
 
     private void recordMatch(Message message, long term, long index) {
-        leadership(term, message.to()).matchIndex().merge(message.from(), index, Math::max);
-    }
-
-    private Leadership leadership(long term, Address leader) {
-        return leaderships.computeIfAbsent(term, key -> new Leadership(leader, new HashMap<>()));
+        matchIndices.computeIfAbsent(term, key -> new HashMap<>()).merge(message.from(), index, Math::max);
     }
 
     // ---- requests of candidates and leaders -----------------------------------------------------------------------
@@ -113,7 +107,10 @@ final class CommitOracle extends RaftOracle {
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
         checkNewLeader(message.from(), request.getTerm());
-        checkCommittedEntries(message, request);
+        long index = request.getPrevLogIndex();
+        for (LogEntry entry : request.getEntriesList()) {
+            checkCommittedEntry(message, request.getTerm(), ++index, entry.getTerm());
+        }
         if (request.getLeaderCommit() > committedIndex()) {
             checkAndRecordCommit(message.from(), request.getTerm(), request.getLeaderCommit(), false);
         }
@@ -129,7 +126,6 @@ final class CommitOracle extends RaftOracle {
         if (before != null && before == term) {
             return;
         }
-        leadership(term, leader);
         RequestVoteRequest candidacy = candidacies.get(new Candidacy(leader, term));
         if (candidacy == null) {
             return;
@@ -146,13 +142,6 @@ final class CommitOracle extends RaftOracle {
                     commit.term(),
                     commit.event());
             Violation.require(last >= commit.index(), Property.LEADER_COMPLETENESS, facts);
-        }
-    }
-
-    private void checkCommittedEntries(Message message, AppendEntriesRequest request) {
-        long index = request.getPrevLogIndex();
-        for (LogEntry entry : request.getEntriesList()) {
-            checkCommittedEntry(message, request.getTerm(), ++index, entry.getTerm());
         }
     }
 
@@ -183,25 +172,18 @@ final class CommitOracle extends RaftOracle {
     private void checkAndRecordCommit(Address leader, long term, long index, boolean applies) {
         Property alsoViolated = applies ? Property.STATE_MACHINE_SAFETY : null;
         Set<Address> holders = holders(leader, term, index);
-        Violation.require(
-                holders.size() >= group.majority(),
-                Property.LEADER_COMPLETENESS,
-                alsoViolated,
-                () -> Text.of(
-                        "raft.commit-without-majority",
-                        commitOf(leader, term, Text.of("raft.index", index), applies),
-                        Text.list(holders),
-                        group.size(),
-                        group.majority()));
-        OptionalLong entryTerm = logs.entryTermInLogOf(term, index);
-        Violation.require(
-                entryTerm.isEmpty() || entryTerm.getAsLong() == term || holders.size() == group.size(),
-                Property.LEADER_COMPLETENESS,
-                alsoViolated,
-                () -> Text.of(
-                        "raft.commit-of-older-term",
-                        commitOf(leader, term, entry(index, entryTerm.getAsLong()), applies),
-                        Text.list(holders)));
+        if (holders.size() < group.majority()) {
+            Text commit = commitOf(leader, term, Text.of("raft.index", index), applies);
+            Text facts =
+                    Text.of("raft.commit-without-majority", commit, Text.list(holders), group.size(), group.majority());
+            throw new Violation(Property.LEADER_COMPLETENESS, alsoViolated, facts);
+        }
+        long entryTerm = logs.entryTermInLogOf(term, index).orElse(term);
+        if (entryTerm != term && holders.size() != group.size()) {
+            Text commit = commitOf(leader, term, entry(index, entryTerm), applies);
+            Text facts = Text.of("raft.commit-of-older-term", commit, Text.list(holders));
+            throw new Violation(Property.LEADER_COMPLETENESS, alsoViolated, facts);
+        }
         recordCommits(leader, term, index);
     }
 
@@ -233,7 +215,7 @@ final class CommitOracle extends RaftOracle {
     private Set<Address> holders(Address leader, long term, long index) {
         Set<Address> holders = new TreeSet<>();
         holders.add(leader);
-        leadership(term, leader).matchIndex().forEach((follower, matched) -> {
+        matchIndices.getOrDefault(term, Map.of()).forEach((follower, matched) -> {
             if (matched >= index) {
                 holders.add(follower);
             }
@@ -246,11 +228,8 @@ final class CommitOracle extends RaftOracle {
     @Override
     void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
         if (reply.getSuccess() && reply.getTerm() == request.getTerm()) {
-            recordFollower(
-                    message,
-                    request.getTerm(),
-                    request.getPrevLogIndex() + request.getEntriesCount(),
-                    request.getLeaderCommit());
+            long index = request.getPrevLogIndex() + request.getEntriesCount();
+            recordFollower(message, request.getTerm(), index, request.getLeaderCommit());
         }
     }
 
@@ -263,7 +242,7 @@ final class CommitOracle extends RaftOracle {
     }
 
     private void recordFollower(Message message, long term, long index, long leaderCommit) {
-        Follower follower = followers.computeIfAbsent(message.from(), key -> new Follower());
+        Follower follower = follower(message.from());
         if (term > follower.leaderTerm) {
             follower.leaderTerm = term;
             follower.matchedIndex = index;
@@ -280,7 +259,7 @@ final class CommitOracle extends RaftOracle {
 
     @Override
     void onApplied(SimNode node, long index, ByteString command) {
-        appliedInEvent.computeIfAbsent(node.address(), key -> new ArrayList<>()).add(index);
+        lastAppliedInEvent.put(node.address(), index);
     }
 
     /**
@@ -290,30 +269,30 @@ final class CommitOracle extends RaftOracle {
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
         if (kind.equals("booted") && number > committedIndex()) {
-            checkApplied(node.address(), number, followers.computeIfAbsent(node.address(), key -> new Follower()));
+            checkApplied(node.address(), number);
         }
     }
 
     @Override
     void onCrash(SimNode node) {
-        appliedInEvent.remove(node.address());
+        lastAppliedInEvent.remove(node.address());
     }
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
-        List<Long> applied = appliedInEvent.remove(node.address());
-        if (applied == null) {
-            return;
-        }
-        Follower follower = followers.computeIfAbsent(node.address(), key -> new Follower());
         // the last applied index is the server's new commitIndex; checking it covers the others
-        long last = applied.get(applied.size() - 1);
-        if (last > follower.commitIndex) {
-            checkApplied(node.address(), last, follower);
+        Long last = lastAppliedInEvent.remove(node.address());
+        if (last != null && last > follower(node.address()).commitIndex) {
+            checkApplied(node.address(), last);
         }
     }
 
-    private void checkApplied(Address node, long index, Follower follower) {
+    private Follower follower(Address node) {
+        return followers.computeIfAbsent(node, key -> new Follower());
+    }
+
+    private void checkApplied(Address node, long index) {
+        Follower follower = follower(node);
         Long term = lastLedTerm.get(node);
         boolean confirmed = term != null && holders(node, term, index).size() >= group.majority();
         boolean leads = term != null && term == group.leaderTerm() && group.size() > 1;

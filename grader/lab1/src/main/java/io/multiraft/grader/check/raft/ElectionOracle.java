@@ -6,8 +6,6 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.Comparator;
@@ -41,16 +39,7 @@ final class ElectionOracle extends RaftOracle {
     }
 
     @Override
-    void onSent(Message message, AppendEntriesRequest request) {
-        checkLeader(message, request.getTerm());
-    }
-
-    @Override
-    void onSent(Message message, InstallSnapshotRequest request) {
-        checkLeader(message, request.getTerm());
-    }
-
-    private void checkLeader(Message request, long term) {
+    void onSentAsLeader(Message request, long term) {
         Address leader = request.from();
         Message other = leaders.putIfAbsent(term, request);
         if (other != null && leader.equals(other.from())) {

@@ -140,23 +140,12 @@ final class LogMatchingOracle extends RaftOracle {
         Text sent = entry(index, entry.getTerm());
         Text time = timeOf(known.request(), request);
         Address other = known.request().from();
+        Address sender = request.from();
+        Text command = ApplyOracle.describe(entry.getCommand());
+        Text otherCommand = ApplyOracle.describe(known.command());
         Text facts = isSameCommand
-                ? Text.of(
-                        "raft.entry-with-two-predecessors",
-                        request.from(),
-                        sent,
-                        prevTerm,
-                        other,
-                        known.prevTerm(),
-                        time)
-                : Text.of(
-                        "raft.entry-with-two-commands",
-                        request.from(),
-                        sent,
-                        ApplyOracle.describe(entry.getCommand()),
-                        other,
-                        ApplyOracle.describe(known.command()),
-                        time);
+                ? Text.of("raft.entry-with-two-predecessors", sender, sent, prevTerm, other, known.prevTerm(), time)
+                : Text.of("raft.entry-with-two-commands", sender, sent, command, other, otherCommand, time);
         throw new Violation(Property.LOG_MATCHING, facts);
     }
 

@@ -6,24 +6,13 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import java.util.function.Supplier;
 
 /** Checks that the requests of a leader do not exceed the maximum size of a message. */
 final class MessageSizeOracle extends RaftOracle {
 
     @Override
-    void onSent(Message message, AppendEntriesRequest request) {
-        checkSize(message);
-    }
-
-    @Override
-    void onSent(Message message, InstallSnapshotRequest request) {
-        checkSize(message);
-    }
-
-    private static void checkSize(Message message) {
+    void onSentAsLeader(Message message, long term) {
         int limit = RaftOptions.MAX_MESSAGE_BYTES;
         Supplier<Text> facts = () -> Text.of(
                 "raft.message-too-large", message, message.sizeBytes(), limit, message.from(), message.methodName());

@@ -4,8 +4,6 @@ package io.multiraft.grader.check.raft;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.node.Address;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +18,9 @@ import java.util.Set;
 final class ObservedGroup extends RaftOracle {
     private final int size;
     private final Set<Address> crashedServers = new HashSet<>();
+    /** By term. {@link ElectionOracle} checks that a term has at most one leader. */
     private final Map<Long, Address> leaders = new HashMap<>();
+
     private final Map<Long, Address> firstCandidates = new HashMap<>();
     private long leaderTerm;
     private long highestTerm;
@@ -47,17 +47,12 @@ final class ObservedGroup extends RaftOracle {
         return size / 2 + 1;
     }
 
-    /** The leader of {@code term}, if there was one. {@link ElectionOracle} checks that there is at most one. */
-    Optional<Address> leaderOf(long term) {
-        return Optional.ofNullable(leaders.get(term));
-    }
-
     Optional<Address> firstCandidateOf(long term) {
         return Optional.ofNullable(firstCandidates.get(term));
     }
 
     Optional<Address> leader() {
-        return leaderOf(leaderTerm).filter(address -> !crashedServers.contains(address));
+        return Optional.ofNullable(leaders.get(leaderTerm)).filter(address -> !crashedServers.contains(address));
     }
 
     long leaderTerm() {
@@ -89,16 +84,7 @@ final class ObservedGroup extends RaftOracle {
     }
 
     @Override
-    void onSent(Message message, AppendEntriesRequest request) {
-        recordLeader(message, request.getTerm());
-    }
-
-    @Override
-    void onSent(Message message, InstallSnapshotRequest request) {
-        recordLeader(message, request.getTerm());
-    }
-
-    private void recordLeader(Message message, long term) {
+    void onSentAsLeader(Message message, long term) {
         leaders.putIfAbsent(term, message.from());
         leaderTerm = Math.max(leaderTerm, term);
         highestTerm = Math.max(highestTerm, term);

@@ -17,6 +17,8 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Passes the events of a Raft group to all oracles. The order of the oracles matters: if an event violates several
@@ -29,7 +31,6 @@ public final class RaftMonitor implements Observer {
     private final Simulation simulation;
     private final ObservedGroup group;
     private final CommitOracle commits;
-    private final RaftTriggerEvents triggerEvents;
     private final ApplyOracle applies;
     private final List<RaftOracle> oracles;
     private final RaftOracle[] durabilityListeners;
@@ -48,26 +49,30 @@ public final class RaftMonitor implements Observer {
         AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
         commits = new CommitOracle(simulation, group, logs);
         applies = new ApplyOracle(simulation);
-        recovery = new RecoveryOracle(acknowledgements, group, checkDurability);
-        triggerEvents = new RaftTriggerEvents(simulation, group);
+        recovery = new RecoveryOracle(acknowledgements, group);
         VoteOracle votes = new VoteOracle();
         TermOracle terms = new TermOracle();
         SnapshotOracle snapshots = new SnapshotOracle(applies);
-        durabilityListeners = new RaftOracle[] {votes, terms, recovery, commits, snapshots};
-        oracles = List.of(
-                group,
-                votes,
-                terms,
-                new ElectionOracle(group),
-                new MessageSizeOracle(),
-                new FollowerLogOracle(),
-                logs,
-                acknowledgements,
-                recovery,
-                commits,
-                applies,
-                snapshots,
-                triggerEvents);
+        Predicate<RaftOracle> isEnabled = oracle -> checkDurability || !(oracle instanceof RecoveryOracle);
+        durabilityListeners = Stream.of(votes, terms, recovery, commits, snapshots)
+                .filter(isEnabled)
+                .toArray(RaftOracle[]::new);
+        oracles = Stream.of(
+                        group,
+                        votes,
+                        terms,
+                        new ElectionOracle(group),
+                        new MessageSizeOracle(),
+                        new FollowerLogOracle(),
+                        logs,
+                        acknowledgements,
+                        recovery,
+                        commits,
+                        applies,
+                        snapshots,
+                        new RaftTriggerEvents(simulation, group))
+                .filter(isEnabled)
+                .toList();
         simulation
                 .faults()
                 .defineSelector("leader", () -> leader().map(List::of).orElse(List.of()));

@@ -34,11 +34,18 @@ abstract class RaftOracle {
 
     void onSent(Message message, RequestVoteRequest request, RequestVoteReply reply) {}
 
-    void onSent(Message message, AppendEntriesRequest request) {}
+    /** An AppendEntries or InstallSnapshot request, unless the oracle overrides the callback for its type. */
+    void onSentAsLeader(Message message, long term) {}
+
+    void onSent(Message message, AppendEntriesRequest request) {
+        onSentAsLeader(message, request.getTerm());
+    }
 
     void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {}
 
-    void onSent(Message message, InstallSnapshotRequest request) {}
+    void onSent(Message message, InstallSnapshotRequest request) {
+        onSentAsLeader(message, request.getTerm());
+    }
 
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {}
 

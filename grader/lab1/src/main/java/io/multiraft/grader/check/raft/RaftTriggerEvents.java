@@ -15,6 +15,7 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Announces events of a Raft group by name. A fault schedule can wait for such an event before it starts a fault. */
 public final class RaftTriggerEvents extends RaftOracle {
@@ -57,17 +58,9 @@ public final class RaftTriggerEvents extends RaftOracle {
             CANDIDATE, VOTED, LEADER_ELECTED, LEADER_APPENDED, FOLLOWER_CONFIRMED, COMMIT_ANNOUNCED, APPLIED_FIRST);
 
     /** All events. */
-    public static final List<String> ALL = List.of(
-            CANDIDATE,
-            VOTED,
-            LEADER_ELECTED,
-            LEADER_APPENDED,
-            FOLLOWER_CONFIRMED,
-            COMMIT_ANNOUNCED,
-            APPLIED_FIRST,
-            SNAPSHOT_SENT,
-            SNAPSHOT_INSTALLED,
-            COMPACTED);
+    public static final List<String> ALL = Stream.concat(
+                    WITHOUT_SNAPSHOTS.stream(), Stream.of(SNAPSHOT_SENT, SNAPSHOT_INSTALLED, COMPACTED))
+            .toList();
 
     private final FaultInjector faults;
     private final ObservedGroup group;

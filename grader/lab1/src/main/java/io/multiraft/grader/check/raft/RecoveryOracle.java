@@ -18,7 +18,6 @@ import io.multiraft.node.port.NodeEvent;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
-import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -44,12 +43,8 @@ final class RecoveryOracle extends RaftOracle {
     /** The booted copy of a server receives its request within this time after the boot. */
     private static final long MAX_ARRIVAL_MICROS = 50_000;
 
-    private static final RequestVoteReply MISSING_VOTE_REPLY = RequestVoteReply.getDefaultInstance();
-    private static final AppendEntriesReply MISSING_APPEND_REPLY = AppendEntriesReply.getDefaultInstance();
-
     private final AcknowledgementOracle acknowledgements;
     private final ObservedGroup group;
-    private final boolean enabled;
 
     /** By server: the highest term in which it has been the leader, or a leader has sent it a request. */
     private final Map<Address, Long> latestLeaderTerms = new HashMap<>();
@@ -57,10 +52,9 @@ final class RecoveryOracle extends RaftOracle {
     private int nextCheckAtConfirmation;
     private int checkCount;
 
-    RecoveryOracle(AcknowledgementOracle acknowledgements, ObservedGroup group, boolean enabled) {
+    RecoveryOracle(AcknowledgementOracle acknowledgements, ObservedGroup group) {
         this.acknowledgements = acknowledgements;
         this.group = group;
-        this.enabled = enabled;
     }
 
     int checkCount() {
@@ -68,27 +62,13 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     @Override
-    void onSent(Message message, AppendEntriesRequest request) {
-        recordLeaderTerm(message, request.getTerm());
-    }
-
-    @Override
-    void onSent(Message message, InstallSnapshotRequest request) {
-        recordLeaderTerm(message, request.getTerm());
-    }
-
-    private void recordLeaderTerm(Message request, long term) {
-        if (enabled) {
-            latestLeaderTerms.merge(request.from(), term, Math::max);
-            latestLeaderTerms.merge(request.to(), term, Math::max);
-        }
+    void onSentAsLeader(Message request, long term) {
+        latestLeaderTerms.merge(request.from(), term, Math::max);
+        latestLeaderTerms.merge(request.to(), term, Math::max);
     }
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
-        if (!enabled) {
-            return;
-        }
         if (acknowledgements.confirmationCount() >= nextCheckAtConfirmation) {
             nextCheckAtConfirmation = acknowledgements.confirmationCount() + SAMPLING_INTERVAL;
             check(node);
@@ -97,9 +77,7 @@ final class RecoveryOracle extends RaftOracle {
 
     @Override
     void onCrash(SimNode node) {
-        if (enabled) {
-            check(node);
-        }
+        check(node);
     }
 
     private void check(SimNode node) {
@@ -112,14 +90,7 @@ final class RecoveryOracle extends RaftOracle {
 
     private void checkVote(SimNode node, GrantedVote vote) {
         Address other = otherMember(node, vote.candidate());
-        RequestVoteRequest request = RequestVoteRequest.newBuilder()
-                .setTerm(vote.term())
-                .setCandidate(other.text())
-                .setLastLogIndex(Long.MAX_VALUE / 2)
-                .setLastLogTerm(vote.term())
-                .build();
-        RequestVoteReply reply =
-                callRecoveredCopy(node, RaftServiceGrpc.getRequestVoteMethod(), request, MISSING_VOTE_REPLY);
+        RequestVoteReply reply = requestVote(node, other, vote.term());
         Supplier<Text> voteNotSaved =
                 () -> Text.of("raft.vote-not-saved", node, vote.candidate(), vote.term(), other, vote.event());
         Violation.require(!reply.getVoteGranted(), Property.DURABILITY, voteNotSaved);
@@ -177,20 +148,26 @@ final class RecoveryOracle extends RaftOracle {
                 .setPrevLogIndex(log.index())
                 .setPrevLogTerm(log.entryTerm())
                 .build();
-        return callRecoveredCopy(node, RaftServiceGrpc.getAppendEntriesMethod(), request, MISSING_APPEND_REPLY);
+        return callRecoveredCopy(
+                node, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.getDefaultInstance());
     }
 
     private void checkTerm(SimNode node, long term, long event) {
-        RequestVoteRequest older = RequestVoteRequest.newBuilder()
-                .setTerm(term - 1)
-                .setCandidate(otherMember(node, "").text())
-                .setLastLogIndex(Long.MAX_VALUE / 2)
-                .setLastLogTerm(term - 1)
-                .build();
-        RequestVoteReply reply =
-                callRecoveredCopy(node, RaftServiceGrpc.getRequestVoteMethod(), older, MISSING_VOTE_REPLY);
+        RequestVoteReply reply = requestVote(node, otherMember(node, ""), term - 1);
         Supplier<Text> facts = () -> Text.of("raft.term-not-saved", node, term, termAfterRestart(reply), event);
         Violation.require(reply.getTerm() >= term, Property.DURABILITY, facts);
+    }
+
+    /** Asks a copy of the server to vote for a candidate whose log is as up-to-date as a log can be in {@code term}. */
+    private RequestVoteReply requestVote(SimNode node, Address candidate, long term) {
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setTerm(term)
+                .setCandidate(candidate.text())
+                .setLastLogIndex(Long.MAX_VALUE / 2)
+                .setLastLogTerm(term)
+                .build();
+        return callRecoveredCopy(
+                node, RaftServiceGrpc.getRequestVoteMethod(), request, RequestVoteReply.getDefaultInstance());
     }
 
     @SuppressWarnings("unchecked")

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
@@ -9,9 +11,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Checks that a server votes for at most one candidate per term, even if it restarts. */
@@ -24,16 +24,14 @@ final class VoteOracle extends RaftOracle {
     private final Map<VoterInTerm, Vote> votes = new HashMap<>();
 
     /** RequestVote requests whose sender has not written its vote for itself to disk yet. */
-    private final Map<Address, List<Message>> sentBeforeFsync = new HashMap<>();
+    private final ListMultimap<Address, Message> sentBeforeFsync = ArrayListMultimap.create();
 
     @Override
     void onSent(Message message, RequestVoteRequest request) {
         if (message.sentBeforeFsync()) {
             // The candidate's vote for itself is recorded only when it is durable. Losing it in a crash is harmless:
             // nobody else counts this vote, and after the restart, the server is no longer a candidate.
-            sentBeforeFsync
-                    .computeIfAbsent(message.from(), address -> new ArrayList<>())
-                    .add(message);
+            sentBeforeFsync.put(message.from(), message);
         } else {
             recordVote(message, request.getTerm(), message.from().text());
         }
@@ -41,18 +39,15 @@ final class VoteOracle extends RaftOracle {
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
-        List<Message> requests = sentBeforeFsync.remove(node.address());
-        if (requests != null) {
-            requests.forEach(message -> recordVote(
-                    message,
-                    message.parse(RequestVoteRequest.parser()).getTerm(),
-                    message.from().text()));
+        for (Message request : sentBeforeFsync.removeAll(node.address())) {
+            long term = request.parse(RequestVoteRequest.parser()).getTerm();
+            recordVote(request, term, request.from().text());
         }
     }
 
     @Override
     void onCrash(SimNode node) {
-        sentBeforeFsync.remove(node.address());
+        sentBeforeFsync.removeAll(node.address());
     }
 
     @Override

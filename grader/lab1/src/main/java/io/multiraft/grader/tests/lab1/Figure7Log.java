@@ -44,11 +44,6 @@ final class Figure7Log {
         return index >= 1 && index <= terms.length ? terms[index - 1] : 0;
     }
 
-    /** The terms of all entries, from index 1 on. */
-    long[] terms() {
-        return terms.clone();
-    }
-
     /** All entries, from index 1 on. */
     LogEntry[] entries() {
         return RaftNodeUnderTest.log(terms);

@@ -29,6 +29,8 @@ final class Lab1PaperElectionTests {
     /** Additional time for network delay, and for servers that check their election timeout only at intervals. */
     private static final Duration TOLERANCE = HEARTBEAT;
 
+    private static final Duration LATEST_ELECTION = TIMEOUT_MAX.plus(TOLERANCE);
+
     private static final Text OLDER_TERM_VOTE_REQUEST = Text.of("raft-tests.must-reject-older-candidate");
     private static final Text OLDER_TERM_LEADER = Text.of("raft-tests.must-reject-older-leader");
     private static final Text HIGHER_TERM = Text.of("raft-tests.must-adopt-term-of-reply");
@@ -142,12 +144,8 @@ final class Lab1PaperElectionTests {
                 n1.awaitAppendEntries(2, Text.of("raft-tests.heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         n1.discardRequests();
-        n1.run(TIMEOUT_MAX.plus(TOLERANCE));
-        Text facts = Text.of(
-                "raft-tests.no-election-after-higher-term",
-                term,
-                term + 10,
-                TIMEOUT_MAX.plus(TOLERANCE).toMillis());
+        n1.run(LATEST_ELECTION);
+        Text facts = Text.of("raft-tests.no-election-after-higher-term", term, term + 10, LATEST_ELECTION.toMillis());
         n1.require(
                 n1.pollVoteRequest(2, term + 11).isPresent(),
                 Property.LIVENESS,
@@ -157,8 +155,7 @@ final class Lab1PaperElectionTests {
 
     private static void expectElectionTimeout(RaftNodeUnderTest n1, Duration elapsed, long term) {
         n1.require(
-                elapsed.compareTo(TIMEOUT_MIN.minusMillis(5)) >= 0
-                        && elapsed.compareTo(TIMEOUT_MAX.plus(TOLERANCE)) <= 0,
+                elapsed.compareTo(TIMEOUT_MIN.minusMillis(5)) >= 0 && elapsed.compareTo(LATEST_ELECTION) <= 0,
                 Text.of("raft-tests.must-keep-timeout", TIMEOUT_MIN.toMillis(), TIMEOUT_MAX.toMillis()),
                 Text.of("raft-tests.wrong-timeout", elapsed.toMillis(), term));
     }
@@ -201,7 +198,7 @@ final class Lab1PaperElectionTests {
         Duration begin = n1.now();
         n1.discardRequests();
         boolean electionStarted = false;
-        while (!electionStarted && n1.now().minus(begin).compareTo(TIMEOUT_MAX.plus(TOLERANCE)) <= 0) {
+        while (!electionStarted && n1.now().minus(begin).compareTo(LATEST_ELECTION) <= 0) {
             n1.run(Duration.ofMillis(20));
             electionStarted = n1.pollVoteRequest(2, 0).isPresent();
             event.run();

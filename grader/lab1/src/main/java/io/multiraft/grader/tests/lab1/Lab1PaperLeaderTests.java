@@ -40,7 +40,7 @@ final class Lab1PaperLeaderTests {
     void aLeaderCommitsAnEntryWhenAMajorityHasItAndNotBefore(RaftTrial trial) {
         RaftNodeUnderTest single = trial.nodeWithScriptedPeers(1);
         single.run(Duration.ofSeconds(1));
-        expectCommitted(single, propose(single, "alone"), "alone");
+        commit(single, "alone");
         for (int size = 2; size <= 5; size++) {
             checkMajorityCommits(trial.nodeWithScriptedPeers(size), size);
         }
@@ -76,9 +76,8 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
         ScriptedFollower n4 = new ScriptedFollower(n1, 4);
         ScriptedFollower n5 = new ScriptedFollower(n1, 5);
-        ProposedEntry first = propose(n1, "first");
         n5.holdReplies(any -> true);
-        expectCommitted(n1, first, "first", n2, n4, n5);
+        commit(n1, "first", n2, n4, n5);
 
         ProposedEntry second = propose(n1, "second");
         n3.acceptOnly(any -> false);
@@ -123,11 +122,8 @@ final class Lab1PaperLeaderTests {
         ProposedEntry entry = propose(n1, "kept");
         ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, 4, newerEntry));
         n2.releaseReplies();
-        expectNotCommitted(
-                n1,
-                entry,
-                MATCH_INDEX,
-                Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm));
+        Text situation = Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm);
+        expectNotCommitted(n1, entry, MATCH_INDEX, situation);
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
     }
 
@@ -158,10 +154,10 @@ final class Lab1PaperLeaderTests {
         n3.holdReplies(any -> true);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(400), n2, n3);
         n3.holdReplies(any -> false);
-        expectCommitted(n1, propose(n1, "x"), "x", n2, n3);
+        commit(n1, "x", n2, n3);
         n3.releaseReplies();
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
-        expectCommitted(n1, propose(n1, "y"), "y", n2, n3);
+        commit(n1, "y", n2, n3);
 
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
         int requestsBefore = n3.requestsWithEntries();
@@ -183,7 +179,7 @@ final class Lab1PaperLeaderTests {
                         n1, i + 2, Figure7Log.FOLLOWERS.get(i).entries()))
                 .toArray(ScriptedFollower[]::new);
         List.of(0, 3, 5).forEach(i -> followers[i].enableConflictHints());
-        n1.fillLog(4, Figure7Log.LEADER.terms());
+        n1.fillLog(4, Figure7Log.LEADER.entries());
         n1.appendEntries(5, 7, 10, 6, 0);
         n1.becomeLeader(2, 3, 6);
         for (int i = 1; i <= 4; i++) {
@@ -240,11 +236,9 @@ final class Lab1PaperLeaderTests {
 
     /** Figure 8 (e): the leader replicates an entry of its own term, which also commits the older one. */
     static ProposedEntry playFigure8e(RaftNodeUnderTest n1, Figure8 figure) {
-        ProposedEntry newEntry = propose(n1, "of its own term");
         figure.n2().acceptOnly(any -> true);
         figure.n3().acceptOnly(any -> true);
-        expectCommitted(n1, newEntry, "of its own term", figure.n2(), figure.n3());
-        return newEntry;
+        return commit(n1, "of its own term", figure.n2(), figure.n3());
     }
 
     /** The state in Figure 8 (c): n1 is the leader of {@code term}, and n2 and n3 have its entry of an older term. */
@@ -287,6 +281,13 @@ final class Lab1PaperLeaderTests {
     static ProposedEntry propose(RaftNodeUnderTest n1, String command) {
         return n1.propose(command)
                 .orElseThrow(() -> new Violation(Property.LIVENESS, Text.of("raft-tests.leader-refuses-command")));
+    }
+
+    /** Proposes a command to the leader n1, which must commit it while {@code followers} reply to its requests. */
+    static ProposedEntry commit(RaftNodeUnderTest n1, String command, ScriptedFollower... followers) {
+        ProposedEntry entry = propose(n1, command);
+        expectCommitted(n1, entry, command, followers);
+        return entry;
     }
 
     /** Expects that n1 commits and applies the entry while {@code followers} reply to its requests. */

@@ -142,8 +142,7 @@ final class Lab1PaperPersistenceTests {
 
         n1.becomeLeader(2);
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
-        ProposedEntry third = Lab1PaperLeaderTests.propose(n1, "third");
-        Lab1PaperLeaderTests.expectCommitted(n1, third, "third", n3);
+        Lab1PaperLeaderTests.commit(n1, "third", n3);
         n1.require(
                 n3.entryAt(second.index()).equals(Optional.of(entry(term, "second"))),
                 Property.DURABILITY,
@@ -174,13 +173,9 @@ final class Lab1PaperPersistenceTests {
      * of n1 must be empty, so that every candidate's log is at least as up-to-date.
      */
     private static RequestVoteReply requestVote(RaftNodeUnderTest n1, int candidate, long term) {
-        return term <= 1
-                ? n1.requestVote(candidate, term, 0, 0)
-                : n1.requestVote(
-                        candidate,
-                        term,
-                        n1.random().nextInt(1, 100),
-                        n1.random().nextLong(1, term));
+        long lastIndex = term <= 1 ? 0 : n1.random().nextInt(1, 100);
+        long lastTerm = term <= 1 ? 0 : n1.random().nextLong(1, term);
+        return n1.requestVote(candidate, term, lastIndex, lastTerm);
     }
 
     /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */

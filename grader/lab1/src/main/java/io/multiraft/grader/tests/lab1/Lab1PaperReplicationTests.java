@@ -174,7 +174,7 @@ final class Lab1PaperReplicationTests {
     void eachFollowerInFigure7EndsUpWithTheLeadersLog(RaftTrial trial) {
         for (Figure7Log initialLog : Figure7Log.FOLLOWERS) {
             RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-            n1.fillLog(2, initialLog.terms());
+            n1.fillLog(2, initialLog.entries());
             int matchIndex = backUpToMatch(n1, initialLog);
             LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8);
             LogEntry[] missing = Arrays.copyOfRange(log, matchIndex, log.length);

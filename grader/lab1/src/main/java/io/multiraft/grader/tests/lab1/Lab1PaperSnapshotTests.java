@@ -2,6 +2,8 @@
 package io.multiraft.grader.tests.lab1;
 
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
+import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -36,7 +38,6 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperSnapshotTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int RECORDS_PER_CHUNK = 4;
 
     private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
     private static final int LARGE_ENTRY_BYTES = 10_000;
@@ -49,19 +50,15 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.10 1D.12")
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         long term = n1.becomeLeader();
         ProposedEntry last = commitLargeCommands(n1);
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
         expectOneSnapshot(n1, n3);
-        ProposedEntry next = Lab1PaperLeaderTests.propose(n1, "next");
-        Lab1PaperLeaderTests.expectCommitted(n1, next, "next", n3);
-        Text facts = Text.of(
-                "raft-tests.small-snapshot",
-                last.index() - 4,
-                n3.lastIncludedIndex(),
-                n3.chunks().size());
-        n1.require(n3.lastIncludedIndex() >= last.index() - 4 && n3.chunks().size() >= 3, SEND_SNAPSHOT, facts);
+        Lab1PaperLeaderTests.commit(n1, "next", n3);
+        int chunks = n3.chunks().size();
+        Text facts = Text.of("raft-tests.small-snapshot", last.index() - 4, n3.lastIncludedIndex(), chunks);
+        n1.require(n3.lastIncludedIndex() >= last.index() - 4 && chunks >= 3, SEND_SNAPSHOT, facts);
         for (InstallSnapshotRequest chunk : n3.chunks()) {
             long lastTerm = chunk.getLastIncludedTerm();
             Text fields = Text.of("raft-tests.wrong-chunk-fields", term, chunk.getLeader(), chunk.getTerm(), lastTerm);
@@ -102,41 +99,32 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.9")
     void aLeaderResendsLostChunksAndRestartsASnapshotOnRequest(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         n1.becomeLeader();
         commitLargeCommands(n1);
         awaitChunk(n1, 0);
-        InstallSnapshotRequest secondAttempt = awaitChunk(n1, 0).request();
+        boolean isDone = awaitChunk(n1, 0).request().getDone();
         Incoming<InstallSnapshotRequest> thirdAttempt = awaitChunk(n1, 0);
-        Text wrongFirstChunk = Text.of(
-                "raft-tests.wrong-first-chunk", thirdAttempt.request().getRecordsCount(), secondAttempt.getDone());
-        n1.require(
-                thirdAttempt.request().getRecordsCount() > 0 && !secondAttempt.getDone(),
-                SEND_SNAPSHOT,
-                wrongFirstChunk);
-        long nextOffset = thirdAttempt.request().getRecordsCount();
+        int records = thirdAttempt.request().getRecordsCount();
+        n1.require(records > 0 && !isDone, SEND_SNAPSHOT, Text.of("raft-tests.wrong-first-chunk", records, isDone));
+        long nextOffset = records;
         requestOffset(n1, thirdAttempt, nextOffset);
         awaitChunk(n1, nextOffset); // this chunk is lost, too
         Incoming<InstallSnapshotRequest> repeated = awaitChunk(n1, any -> true, Text.of("raft-tests.a-chunk"));
-        Text earlierChunkResent = Text.of(
-                "raft-tests.earlier-chunk-resent",
-                nextOffset,
-                repeated.request().getOffset());
-        n1.require(repeated.request().getOffset() >= nextOffset, SEND_SNAPSHOT, earlierChunkResent);
+        long offset = repeated.request().getOffset();
+        n1.require(offset >= nextOffset, SEND_SNAPSHOT, Text.of("raft-tests.earlier-chunk-resent", nextOffset, offset));
         requestOffset(n1, repeated, 0);
         Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, 0);
         if (!repeated.request().getDone()) {
             // the chunks that seemed to be lost have arrived after all, so n3 needs neither of the first two
-            long afterSecond =
-                    repeated.request().getOffset() + repeated.request().getRecordsCount();
+            long afterSecond = offset + repeated.request().getRecordsCount();
             requestOffset(n1, restarted, afterSecond);
             requestOffset(n1, awaitChunk(n1, afterSecond), 0);
             awaitChunk(n1, 0);
         }
 
         ScriptedFollower n3 = new ScriptedFollower(n1, 3);
-        ProposedEntry next = Lab1PaperLeaderTests.propose(n1, "next");
-        Lab1PaperLeaderTests.expectCommitted(n1, next, "next", n3);
+        Lab1PaperLeaderTests.commit(n1, "next", n3);
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
     }
 
@@ -145,10 +133,7 @@ final class Lab1PaperSnapshotTests {
         ScriptedFollower n2 = new ScriptedFollower(n1, 2);
         ProposedEntry last = Lab1PaperLeaderTests.propose(n1, "first");
         for (int i = 1; i <= 10; i++) {
-            String command = i + "x".repeat(200_000);
-            ProposedEntry entry = Lab1PaperLeaderTests.propose(n1, command);
-            Lab1PaperLeaderTests.expectCommitted(n1, entry, command, n2);
-            last = entry;
+            last = Lab1PaperLeaderTests.commit(n1, i + "x".repeat(200_000), n2);
         }
         return last;
     }
@@ -200,7 +185,7 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.2")
     void entriesNextToTheCompactedPartAreNeitherLostNorRepeated(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         LogEntry[] log = logWithLargeFirstEntry(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
         n1.fillLog(2, Arrays.copyOf(log, 6));
         expectHeartbeatAccepted(n1, 1, 6, 5);
@@ -230,7 +215,7 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.2")
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial, 4);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         n1.fillLog(2, logWithLargeFirstEntry(1, 1, 2, 2));
         expectHeartbeatAccepted(n1, 2, 4, 4);
         expectLastApplied(n1, 4);
@@ -289,23 +274,20 @@ final class Lab1PaperSnapshotTests {
         expectHeartbeatAccepted(n1, 1, 6, 4);
         expectLastApplied(n1, 4);
         for (int index = 3; index <= 4; index++) {
-            InstallSnapshotReply reply = n1.installSnapshot(
-                    2, ScriptedSnapshot.afterEntry(log, index).singleChunk("n2", 1));
+            InstallSnapshotReply reply = afterEntry(log, index).sendWhole(n1, 2, 1);
             Text oldSnapshotNotDone = Text.of("raft-tests.old-snapshot-not-done", index);
             n1.require(reply.getDone(), Property.LIVENESS, Text.of("raft-tests.must-reply-done"), oldSnapshotNotDone);
             expectLastApplied(n1, 4);
             expectHeartbeatAccepted(n1, 1, 6, 4);
         }
         n1.appendEntries(3, 5, 6, 1, 4);
-        InstallSnapshotReply replyToOlderTerm =
-                n1.installSnapshot(2, ScriptedSnapshot.afterEntry(log, 6).singleChunk("n2", 1));
+        InstallSnapshotReply replyToOlderTerm = afterEntry(log, 6).sendWhole(n1, 2, 1);
         n1.require(
                 !replyToOlderTerm.getDone() && replyToOlderTerm.getTerm() == 5,
                 Text.of("raft-tests.must-reject-older-snapshot"),
                 Text.of("raft-tests.reply-to-older-snapshot", replyToOlderTerm.getDone(), replyToOlderTerm.getTerm()));
         expectLastApplied(n1, 4);
-        InstallSnapshotReply replyToHigherTerm =
-                n1.installSnapshot(3, ScriptedSnapshot.afterEntry(log, 3).singleChunk("n3", 8));
+        InstallSnapshotReply replyToHigherTerm = afterEntry(log, 3).sendWhole(n1, 3, 8);
         n1.require(
                 replyToHigherTerm.getTerm() == 8 && n1.requestVote(2, 7, 9, 6).getTerm() == 8,
                 Text.of("raft-tests.must-adopt-term"),
@@ -317,9 +299,9 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void checkChunksResetElectionTimer(RaftNodeUnderTest n1) {
-        ScriptedSnapshot state = ScriptedSnapshot.afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1), 6);
+        ScriptedSnapshot state = afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1), 6);
         for (int chunk = 0; chunk < 15; chunk++) {
-            n1.installSnapshot(2, state.chunk("n2", 1, 0, RECORDS_PER_CHUNK));
+            state.sendChunk(n1, 2, 1, 0);
             n1.run(Duration.ofMillis(150));
         }
         n1.require(
@@ -331,23 +313,22 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.7")
     void aSnapshotKeepsTheEntriesAfterAMatchingEntry(RaftTrial trial) {
-        RaftNodeUnderTest nodeWithMatchingLog = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1);
+        RaftNodeUnderTest matching = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1);
         Text facts = Text.of("raft-tests.entries-after-snapshot-lost");
-        nodeWithMatchingLog.require(
-                nodeWithMatchingLog.appendEntries(3, 3, 6, 1, 4).getSuccess(), Property.DURABILITY, INSTALL, facts);
-        expectLastEntryAcrossRestart(nodeWithMatchingLog, 6, 1);
+        matching.require(matching.appendEntries(3, 3, 6, 1, 4).getSuccess(), Property.DURABILITY, INSTALL, facts);
+        expectLastEntryAcrossRestart(matching, 6, 1);
 
-        RaftNodeUnderTest nodeWithConflictingLog = nodeWithInstalledSnapshot(trial, 1, 1, 3, 3);
-        expectLastEntryAcrossRestart(nodeWithConflictingLog, 4, 3);
+        RaftNodeUnderTest conflicting = nodeWithInstalledSnapshot(trial, 1, 1, 3, 3);
+        expectLastEntryAcrossRestart(conflicting, 4, 3);
         expectAccepted(
-                nodeWithConflictingLog,
-                nodeWithConflictingLog.appendEntries(2, 50, 4, 3, 5, entry(50, "5@50")),
+                conflicting,
+                conflicting.appendEntries(2, 50, 4, 3, 5, entry(50, "5@50")),
                 Text.of("raft-tests.entry-after-snapshot"));
-        expectLastApplied(nodeWithConflictingLog, 5);
-        expectLastEntryAcrossRestart(nodeWithConflictingLog, 5, 50);
+        expectLastApplied(conflicting, 5);
+        expectLastEntryAcrossRestart(conflicting, 5, 50);
 
-        RaftNodeUnderTest nodeWithShorterLog = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1, 1, 1, 1, 1);
-        expectLastEntryAcrossRestart(nodeWithShorterLog, 8, 1);
+        RaftNodeUnderTest shorter = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1, 1, 1, 1, 1);
+        expectLastEntryAcrossRestart(shorter, 8, 1);
     }
 
     /**
@@ -357,10 +338,8 @@ final class Lab1PaperSnapshotTests {
     private static RaftNodeUnderTest nodeWithInstalledSnapshot(RaftTrial trial, long... terms) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(2, 1, 1, 1, 1, 1, 1);
-        InstallSnapshotReply reply = n1.installSnapshot(
-                3,
-                ScriptedSnapshot.afterEntry(RaftNodeUnderTest.log(terms), terms.length)
-                        .singleChunk("n3", 3));
+        InstallSnapshotReply reply =
+                afterEntry(RaftNodeUnderTest.log(terms), terms.length).sendWhole(n1, 3, 3);
         Text facts = Text.of("raft-tests.complete-snapshot-not-done", terms.length);
         n1.require(reply.getDone(), Property.LIVENESS, INSTALL, facts);
         expectLastApplied(n1, terms.length);
@@ -376,26 +355,22 @@ final class Lab1PaperSnapshotTests {
     @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
     void duplicatedMissingAndForeignChunksDoNotCorruptASnapshot(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        ScriptedSnapshot older = ScriptedSnapshot.afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);
-        expectIncomplete(n1, n1.installSnapshot(2, older.chunk("n2", 1, RECORDS_PER_CHUNK, RECORDS_PER_CHUNK)), 0);
-        expectIncomplete(n1, n1.installSnapshot(2, older.chunk("n2", 1, 0, RECORDS_PER_CHUNK)), RECORDS_PER_CHUNK);
-        expectIncomplete(n1, n1.installSnapshot(2, older.chunk("n2", 1, 0, RECORDS_PER_CHUNK)), RECORDS_PER_CHUNK);
-        expectIncomplete(
-                n1,
-                n1.installSnapshot(2, older.chunk("n2", 1, 2 * RECORDS_PER_CHUNK, RECORDS_PER_CHUNK)),
-                RECORDS_PER_CHUNK);
+        ScriptedSnapshot older = afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);
+        expectIncomplete(n1, older.sendChunk(n1, 2, 1, RECORDS_PER_CHUNK), 0);
+        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 0), RECORDS_PER_CHUNK);
+        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 0), RECORDS_PER_CHUNK);
+        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 2 * RECORDS_PER_CHUNK), RECORDS_PER_CHUNK);
 
         // n1 has already received the older snapshot's record for the entry at index 3. In the newer log, this entry
         // has no command, so the newer snapshot has no such record.
         LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2);
         log[2] = entry(1, "");
-        ScriptedSnapshot newer = ScriptedSnapshot.afterEntry(log, 11);
-        InstallSnapshotReply replyToEarlyChunk =
-                n1.installSnapshot(3, newer.chunk("n3", 2, RECORDS_PER_CHUNK, RECORDS_PER_CHUNK));
+        ScriptedSnapshot newer = afterEntry(log, 11);
+        InstallSnapshotReply replyToEarlyChunk = newer.sendChunk(n1, 3, 2, RECORDS_PER_CHUNK);
         expectNotInstalled(n1, replyToEarlyChunk);
         InstallSnapshotReply reply = replyToEarlyChunk;
         for (int chunk = 0; !reply.getDone() && chunk < 10; chunk++) {
-            reply = n1.installSnapshot(3, newer.chunk("n3", 2, (int) reply.getNextOffset(), RECORDS_PER_CHUNK));
+            reply = newer.sendChunk(n1, 3, 2, (int) reply.getNextOffset());
         }
         n1.require(reply.getDone(), Property.LIVENESS, CHUNKS, Text.of("raft-tests.never-done"));
         expectLastApplied(n1, 11);
@@ -451,10 +426,10 @@ final class Lab1PaperSnapshotTests {
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
 
-    /** A node that compacts its log every {@code entries} entries. */
-    private static RaftNodeUnderTest nodeWithCompaction(RaftTrial trial, long entries) {
+    /** A node that compacts its log every 4 entries. */
+    private static RaftNodeUnderTest nodeWithCompaction(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.setEntriesPerCompaction(entries);
+        n1.setEntriesPerCompaction(4);
         n1.restart();
         return n1;
     }
@@ -486,13 +461,10 @@ final class Lab1PaperSnapshotTests {
     /** Checks that n1's next vote request names this last log entry. */
     private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, Text rule) {
         RequestVoteRequest vote = n1.awaitElection().request();
-        Text facts = Text.of(
-                "raft-tests.wrong-last-entry-after-compaction",
-                index,
-                term,
-                vote.getLastLogIndex(),
-                vote.getLastLogTerm());
-        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
+        long lastIndex = vote.getLastLogIndex();
+        long lastTerm = vote.getLastLogTerm();
+        Text facts = Text.of("raft-tests.wrong-last-entry-after-compaction", index, term, lastIndex, lastTerm);
+        boolean isCorrect = lastIndex == index && lastTerm == term;
         n1.require(isCorrect, Property.LOG_MATCHING, RaftNodeUnderTest.ruleForWrongLastEntry(vote, rule), facts);
     }
 }

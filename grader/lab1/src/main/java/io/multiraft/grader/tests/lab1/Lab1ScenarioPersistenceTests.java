@@ -138,10 +138,9 @@ final class Lab1ScenarioPersistenceTests {
         long first = cluster.commit(1).onServers(1);
         long last = first;
         for (int round = 1; round < 50; round++) {
-            cluster.proposeToAll();
-            cluster.proposeToAll();
-            cluster.proposeToAll();
-            cluster.proposeToAll();
+            for (int i = 0; i < 4; i++) {
+                cluster.proposeToAll();
+            }
             last = expectHigherIndex(last, cluster.commit(1).onServers(1), cluster);
         }
         cluster.require(last >= first + 49, Property.LIVENESS, Text.of("raft-tests.few-indices", first, last));

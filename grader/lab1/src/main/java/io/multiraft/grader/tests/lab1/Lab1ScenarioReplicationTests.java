@@ -2,7 +2,7 @@
 package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
@@ -36,9 +36,7 @@ final class Lab1ScenarioReplicationTests {
                     Property.PROTOCOL,
                     Text.of("raft-tests.gap-in-indices", first, first + 1, first + 2));
             int leader = size == 1 ? 1 : cluster.awaitLeader();
-            List<RaftHarness.ProposedEntry> burst = cluster.proposeBurst(leader, 50, 10);
-            expectAllAccepted(cluster, leader, burst, 50);
-            expectAllApplied(cluster, burst, size);
+            expectAllApplied(cluster, proposeBurst(cluster, leader, 50, 10), size);
         }
     }
 
@@ -49,9 +47,7 @@ final class Lab1ScenarioReplicationTests {
         int leader = cluster.awaitLeader();
         long requestsBefore = cluster.requestsSent();
         Duration begin = cluster.now();
-        List<RaftHarness.ProposedEntry> burst = cluster.proposeBurst(leader, 10, 10);
-        expectAllAccepted(cluster, leader, burst, 10);
-        expectAllApplied(cluster, burst, 3);
+        expectAllApplied(cluster, proposeBurst(cluster, leader, 10, 10), 3);
         long sent = cluster.requestsSent() - requestsBefore;
         // one heartbeat to each of 2 followers every 50 ms
         long heartbeats = 2 * (1 + cluster.now().minus(begin).toMillis() / 50);
@@ -71,9 +67,7 @@ final class Lab1ScenarioReplicationTests {
         RaftCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         cluster.commit(2).ofBytes(700 << 10).onServers(3);
-        List<RaftHarness.ProposedEntry> burst = cluster.proposeBurst(leader, 6, 300 << 10);
-        expectAllAccepted(cluster, leader, burst, 6);
-        expectAllApplied(cluster, burst, 3);
+        expectAllApplied(cluster, proposeBurst(cluster, leader, 6, 300 << 10), 3);
 
         int laggingServer = cluster.nodeAfter(leader);
         cluster.isolate(laggingServer);
@@ -150,12 +144,12 @@ final class Lab1ScenarioReplicationTests {
         cluster.commit(1).onServers(3);
         int firstLeader = cluster.awaitLeader();
         cluster.isolate(firstLeader);
-        expectAllAccepted(cluster, firstLeader, cluster.proposeBurst(firstLeader, 3, 10), 3);
+        proposeBurst(cluster, firstLeader, 3, 10);
         cluster.commit(1).onServers(2);
 
         int secondLeader = cluster.awaitLeader();
         cluster.isolate(secondLeader);
-        expectAllAccepted(cluster, secondLeader, cluster.proposeBurst(secondLeader, 3, 10), 3);
+        proposeBurst(cluster, secondLeader, 3, 10);
         cluster.rejoin(firstLeader);
         cluster.commit(1).onServers(2);
 
@@ -172,7 +166,7 @@ final class Lab1ScenarioReplicationTests {
         int firstFollower = cluster.nodeAfter(firstLeader);
         int[] rest = cluster.others(firstLeader, firstFollower);
         cluster.isolate(rest);
-        expectAllAccepted(cluster, firstLeader, cluster.proposeBurst(firstLeader, 50, 10), 50);
+        proposeBurst(cluster, firstLeader, 50, 10);
         cluster.runMillis(500);
 
         cluster.isolate(firstLeader, firstFollower);
@@ -181,7 +175,7 @@ final class Lab1ScenarioReplicationTests {
         int secondLeader = cluster.awaitLeader();
         int isolatedServer = secondLeader == rest[0] ? rest[1] : rest[0];
         cluster.isolate(isolatedServer);
-        expectAllAccepted(cluster, secondLeader, cluster.proposeBurst(secondLeader, 50, 10), 50);
+        proposeBurst(cluster, secondLeader, 50, 10);
         cluster.runMillis(500);
 
         cluster.isolate(secondLeader, cluster.others(firstLeader, firstFollower, secondLeader, isolatedServer)[0]);
@@ -201,12 +195,12 @@ final class Lab1ScenarioReplicationTests {
         RaftCluster cluster = trial.cluster(5);
         cluster.commit(1).onServers(5);
         int isolatedServer = cluster.awaitLeader();
-        int terms = 1;
+        int terms = 6;
         cluster.isolate(1, 2, 3, 4, 5);
-        expectAllAccepted(cluster, isolatedServer, cluster.proposeBurst(isolatedServer, 20, 10), 20);
-        for (; terms < 6; terms++) {
+        proposeBurst(cluster, isolatedServer, 20, 10);
+        for (int term = 2; term <= terms; term++) {
             electThenIsolate(cluster, isolatedServer);
-            expectAllAccepted(cluster, isolatedServer, cluster.proposeBurst(isolatedServer, 20, 10), 20);
+            proposeBurst(cluster, isolatedServer, 20, 10);
         }
 
         cluster.rejoin(cluster.others(isolatedServer));
@@ -316,8 +310,9 @@ final class Lab1ScenarioReplicationTests {
 
     // ---- expectations ---------------------------------------------------------------------------------------------
 
-    private static void expectAllAccepted(
-            RaftCluster cluster, int leader, List<RaftHarness.ProposedEntry> accepted, int count) {
+    /** Proposes {@code count} commands at once; the leader must accept them at consecutive indices. */
+    private static List<ProposedEntry> proposeBurst(RaftCluster cluster, int leader, int count, int bytes) {
+        List<ProposedEntry> accepted = cluster.proposeBurst(leader, count, bytes);
         Text burstRefused =
                 Text.of("raft-tests.burst-refused", "n" + leader, cluster.termLedBy(leader), count, accepted.size());
         cluster.require(accepted.size() == count, Property.LIVENESS, burstRefused);
@@ -325,9 +320,10 @@ final class Lab1ScenarioReplicationTests {
         long last = accepted.get(count - 1).index();
         Text gapInBurst = Text.of("raft-tests.gap-in-burst", "n" + leader, count, first, first + count - 1, last);
         cluster.require(last == first + count - 1, Property.PROTOCOL, gapInBurst);
+        return accepted;
     }
 
-    private static void expectAllApplied(RaftCluster cluster, List<RaftHarness.ProposedEntry> accepted, int servers) {
+    private static void expectAllApplied(RaftCluster cluster, List<ProposedEntry> accepted, int servers) {
         long last = accepted.get(accepted.size() - 1).index();
         cluster.await(TIMEOUT, () -> cluster.countApplied(last) == servers);
         int applied = cluster.countApplied(last);

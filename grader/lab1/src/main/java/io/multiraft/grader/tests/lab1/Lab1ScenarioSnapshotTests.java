@@ -165,13 +165,8 @@ final class Lab1ScenarioSnapshotTests {
     private static void expectSmallLogs(RaftCluster cluster) {
         for (int node = 1; node <= cluster.size(); node++) {
             long bytes = cluster.raftStateBytes(node);
-            Text facts = Text.of(
-                    "raft-tests.log-too-large",
-                    "n" + node,
-                    LOG_BYTES_MAX,
-                    COMPACT_EVERY,
-                    cluster.lastApplied(node),
-                    bytes);
+            long applied = cluster.lastApplied(node);
+            Text facts = Text.of("raft-tests.log-too-large", "n" + node, LOG_BYTES_MAX, COMPACT_EVERY, applied, bytes);
             cluster.require(bytes <= LOG_BYTES_MAX, Property.SIZE_BUDGET, facts);
         }
     }

@@ -4,10 +4,13 @@ package io.multiraft.grader.tests.lab1;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.StateHash;
+import io.multiraft.grader.tests.RaftNodeUnderTest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.SnapshotRecord;
 import io.multiraft.storage.Keys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +24,8 @@ import java.util.TreeMap;
  * @param records the records, in the order of their keys
  */
 record ScriptedSnapshot(long lastIncludedIndex, long lastIncludedTerm, List<SnapshotRecord> records) {
+    static final int RECORDS_PER_CHUNK = 4;
+
     /** The state after the first {@code index} entries of {@code log}. */
     static ScriptedSnapshot afterEntry(LogEntry[] log, int index) {
         Map<String, ByteString> records = new TreeMap<>();
@@ -33,33 +38,34 @@ record ScriptedSnapshot(long lastIncludedIndex, long lastIncludedTerm, List<Snap
             }
         }
         records.put("state", Keys.ofLong(index).concat(Keys.ofLong(hash)));
-        return new ScriptedSnapshot(
-                index,
-                log[index - 1].getTerm(),
-                records.entrySet().stream()
-                        .map(each -> SnapshotRecord.newBuilder()
-                                .setKey(Keys.ofText(each.getKey()))
-                                .setValue(each.getValue())
-                                .build())
-                        .toList());
+        List<SnapshotRecord> sorted = new ArrayList<>();
+        records.forEach((key, value) -> sorted.add(SnapshotRecord.newBuilder()
+                .setKey(Keys.ofText(key))
+                .setValue(value)
+                .build()));
+        return new ScriptedSnapshot(index, log[index - 1].getTerm(), sorted);
     }
 
-    /** A chunk with at most {@code length} records, starting at record {@code offset}. */
-    InstallSnapshotRequest chunk(String leader, long term, int offset, int length) {
+    /** {@code n<leader>} sends n1 the chunk that starts at record {@code offset}; returns the reply. */
+    InstallSnapshotReply sendChunk(RaftNodeUnderTest n1, int leader, long term, int offset) {
+        return n1.installSnapshot(leader, chunk(leader, term, offset, RECORDS_PER_CHUNK));
+    }
+
+    /** {@code n<leader>} sends n1 the whole snapshot in one chunk; returns the reply. */
+    InstallSnapshotReply sendWhole(RaftNodeUnderTest n1, int leader, long term) {
+        return n1.installSnapshot(leader, chunk(leader, term, 0, records.size()));
+    }
+
+    private InstallSnapshotRequest chunk(int leader, long term, int offset, int length) {
         int end = Math.min(offset + length, records.size());
         return InstallSnapshotRequest.newBuilder()
                 .setTerm(term)
-                .setLeader(leader)
+                .setLeader("n" + leader)
                 .setLastIncludedIndex(lastIncludedIndex)
                 .setLastIncludedTerm(lastIncludedTerm)
                 .setOffset(offset)
                 .addAllRecords(records.subList(Math.min(offset, end), end))
                 .setDone(end == records.size())
                 .build();
-    }
-
-    /** The whole snapshot in one chunk. */
-    InstallSnapshotRequest singleChunk(String leader, long term) {
-        return chunk(leader, term, 0, records.size());
     }
 }
