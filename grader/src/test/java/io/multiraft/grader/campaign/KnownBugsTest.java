@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import static io.multiraft.grader.classroom.SampleFiles.HOME;
+import static io.multiraft.grader.classroom.SampleFiles.filesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -12,8 +15,6 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.raft.RaftFactory;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Map;
@@ -34,21 +35,22 @@ class KnownBugsTest {
     private Path folder;
 
     @Test
-    void theReferenceViolatesNothing() throws IOException {
+    void theReferenceViolatesNothing() {
         for (RaftProfile profile : RaftProfile.values()) {
-            assertThat(firstViolation(profile, reference())).isEmpty();
+            assertThat(firstViolation(profile, referenceWithBug("Quorum.java", "", "")))
+                    .isEmpty();
         }
     }
 
     @Test
-    void committingEntriesOfOlderTermsByCountingReplicasIsDetected() throws IOException {
+    void committingEntriesOfOlderTermsByCountingReplicasIsDetected() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java", "index > commitIndex && log.term(index) == currentTerm", "index > commitIndex");
         assertViolates(RaftProfile.REPLICATION, bug, EnumSet.of(Property.LEADER_COMPLETENESS));
     }
 
     @Test
-    void forgettingTheVoteInACrashIsDetected() throws IOException {
+    void forgettingTheVoteInACrashIsDetected() {
         RaftFactory bug = referenceWithBug(
                 "PersistentState.java",
                 "candidate -> batch.put(KEYSPACE, VOTED_FOR, Keys.ofText(candidate.text()))",
@@ -57,7 +59,7 @@ class KnownBugsTest {
     }
 
     @Test
-    void truncatingTheLogAtEveryRequestIsDetected() throws IOException {
+    void truncatingTheLogAtEveryRequestIsDetected() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java",
                 "storeEntries(prevLogIndex, request.getEntriesList());",
@@ -68,20 +70,20 @@ class KnownBugsTest {
     }
 
     @Test
-    void votingForOutdatedLogsIsDetected() throws IOException {
+    void votingForOutdatedLogsIsDetected() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java", "if (!isUpToDate(request.getLastLogIndex(), request.getLastLogTerm()))", "if (false)");
         assertViolates(RaftProfile.REPLICATION, bug, EnumSet.of(Property.LEADER_COMPLETENESS));
     }
 
     @Test
-    void countingHalfOfAnEvenGroupAsAMajorityIsDetected() throws IOException {
+    void countingHalfOfAnEvenGroupAsAMajorityIsDetected() {
         RaftFactory bug = referenceWithBug("Quorum.java", "return members / 2 + 1;", "return (members + 1) / 2;");
         assertViolates(RaftProfile.ELECTION, bug, EnumSet.of(Property.ELECTION_SAFETY));
     }
 
     @Test
-    void committingEntriesAfterTheLastNewOneIsDetected() throws IOException {
+    void committingEntriesAfterTheLastNewOneIsDetected() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java",
                 "Math.min(request.getLeaderCommit(), prevLogIndex + request.getEntriesCount())",
@@ -90,7 +92,7 @@ class KnownBugsTest {
     }
 
     @Test
-    void aWrongPrevLogTermIsReportedAsAMistakeOfTheLeader() throws IOException {
+    void aWrongPrevLogTermIsReportedAsAMistakeOfTheLeader() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java", ".setPrevLogTerm(log.term(prevLogIndex))", ".setPrevLogTerm(log.lastTerm())");
         assertThat(firstViolation(RaftProfile.REPLICATION, bug).orElseThrow())
@@ -99,7 +101,7 @@ class KnownBugsTest {
     }
 
     @Test
-    void aCandidateThatKeepsTheTermOfItsLeaderIsReportedImmediately() throws IOException {
+    void aCandidateThatKeepsTheTermOfItsLeaderIsReportedImmediately() {
         RaftFactory bug = referenceWithBug(
                 "RaftNode.java", "currentTerm++;", "if (currentTerm == 0 || votedFor.isPresent()) { currentTerm++; }");
         Violation violation = firstViolation(RaftProfile.ELECTION, bug).orElseThrow();
@@ -126,29 +128,15 @@ class KnownBugsTest {
         return Optional.empty();
     }
 
-    private static Path home() {
-        return Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
-    }
-
-    private RaftFactory reference() throws IOException {
-        return referenceWithBug("Quorum.java", "", "");
-    }
-
     /** Compiles the reference solution after replacing {@code correct} by {@code wrong} in one of its files. */
-    private RaftFactory referenceWithBug(String file, String correct, String wrong) throws IOException {
+    private RaftFactory referenceWithBug(String file, String correct, String wrong) {
         String packageFolder = PACKAGE.replace('.', '/');
-        Path source = home().resolve("solutions/src/main/java").resolve(packageFolder);
-        Path target = Files.createDirectories(folder.resolve("src").resolve(packageFolder));
-        try (var files = Files.list(source)) {
-            for (Path each : files.toList()) {
-                String text = Files.readString(each);
-                if (each.endsWith(file)) {
-                    assertThat(text).contains(correct);
-                    text = text.replace(correct, wrong);
-                }
-                Files.writeString(target.resolve(each.getFileName()), text);
-            }
-        }
+        Path sources = folder.resolve("src").resolve(packageFolder);
+        FileAccess.writeAll(
+                sources, filesIn(HOME.resolve("solutions/src/main/java").resolve(packageFolder)));
+        String text = FileAccess.read(sources.resolve(file));
+        assertThat(text).contains(correct);
+        FileAccess.write(sources.resolve(file), text.replace(correct, wrong));
         SourceTree tree = new SourceTree(folder.resolve("src"), PACKAGE);
         return new Implementations(new CompiledLayers(Map.of(Layer.RAFT, new LayerCompiler(folder).compile(tree))))
                 .raft();

@@ -3,6 +3,11 @@ package io.multiraft.grader.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.SampleFiles;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.mutants.PatchFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,22 +45,17 @@ import java.util.stream.Stream;
  * @param sections code by the name of its section
  */
 public record HostileSubmission(String name, Map<String, String> header, Map<String, String> sections) {
-    private static final Path HOME =
-            Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
+    private static final Path HOME = PatchFixture.home();
     private static final Path FOLDER = HOME.resolve("grader/src/test/hostile");
-    private static final Path REFERENCE = HOME.resolve(referenceOf(1));
-    private static final Path SKELETON = HOME.resolve("lab1-raft/src/main/java/io/multiraft/lab1");
-    private static final List<String> MODULES = List.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv");
     private static final List<String> LAYER_OPTIONS = List.of("--raft", "--kv", "--config", "--shard");
     private static final String SECTION = "==== ";
     private static final String OUTSIDE = "@OUTSIDE@";
 
     /** All submissions, sorted by name. */
-    public static Stream<HostileSubmission> all() throws IOException {
-        try (Stream<Path> files = Files.list(FOLDER)) {
-            return files.filter(file -> file.toString().endsWith(".txt")).sorted().toList().stream()
-                    .map(HostileSubmission::read);
-        }
+    public static Stream<HostileSubmission> all() {
+        return FileAccess.filesIn(FOLDER).stream()
+                .filter(file -> file.toString().endsWith(".txt"))
+                .map(HostileSubmission::read);
     }
 
     /** The submission with this name. */
@@ -67,7 +67,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         Map<String, String> header = new HashMap<>();
         Map<String, String> sections = new LinkedHashMap<>();
         String section = null;
-        for (String line : readLines(file)) {
+        for (String line : FileAccess.read(file).lines().toList()) {
             if (line.startsWith(SECTION)) {
                 section = line.substring(SECTION.length());
             } else if (section != null) {
@@ -78,14 +78,6 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
             }
         }
         return new HostileSubmission(file.getFileName().toString().replace(".txt", ""), header, sections);
-    }
-
-    private static List<String> readLines(Path file) {
-        try {
-            return Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /** A part of the message with which the grader refuses the code before it runs; empty if it does not refuse it. */
@@ -104,34 +96,24 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
             writePatchedReferenceTo(repository, patch().get());
             return;
         }
-        Map<String, String> base = new HashMap<>();
-        try (Stream<Path> files = Files.list(isSkeleton() ? SKELETON : REFERENCE)) {
-            for (Path file : files.toList()) {
-                base.put(file.getFileName().toString(), asStudentCode(Files.readString(file)));
-            }
-        }
-        writeTo(repository, base, outside);
+        Map<String, byte[]> base = isSkeleton() ? SampleFiles.skeleton() : SampleFiles.solved("lab1");
+        writeTo(repository, Maps.transformValues(base, SampleFiles::text), outside);
     }
 
     /** The patch of the reference that this submission consists of; empty if it consists of sections of code. */
     Optional<String> patch() {
         return Optional.ofNullable(header.get("mutant"))
                 .map(mutant -> HOME.resolve("grader/src/test/mutants/lab4/" + mutant + ".patch"))
-                .map(file -> String.join("\n", readLines(file)) + "\n")
+                .map(file -> String.join("\n", FileAccess.read(file).lines().toList()) + "\n")
                 .or(() -> Optional.ofNullable(sections.get("patch")));
     }
 
     private static void writePatchedReferenceTo(Path repository, String referencePatch) throws IOException {
-        String patch = asStudentCode(referencePatch);
-        for (int lab = 1; lab <= MODULES.size(); lab++) {
-            String folder = MODULES.get(lab - 1) + "/src/main/java/io/multiraft/lab" + lab;
-            Path target = Files.createDirectories(repository.resolve(folder));
-            try (Stream<Path> files = Files.list(HOME.resolve(referenceOf(lab)))) {
-                for (Path file : files.toList()) {
-                    Files.writeString(target.resolve(file.getFileName()), asStudentCode(Files.readString(file)));
-                }
-            }
-            patch = patch.replace(referenceOf(lab), folder);
+        String patch = referencePatch.replace("io.multiraft.solutions.lab", "io.multiraft.lab");
+        for (int lab = 1; lab <= LAYER_OPTIONS.size(); lab++) {
+            String folder = StudentCode.folderOf("lab" + lab);
+            FileAccess.writeAll(repository.resolve(folder), SampleFiles.solved("lab" + lab));
+            patch = patch.replace(referenceOf(lab) + "/", folder);
         }
         Path converted = Files.writeString(repository.resolve("submission.patch"), patch);
         Process git = new ProcessBuilder("git", "apply", converted.toString())
@@ -146,17 +128,13 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         return "solutions/src/main/java/io/multiraft/solutions/lab" + lab;
     }
 
-    private static String asStudentCode(String reference) {
-        return reference.replace("io.multiraft.solutions.lab", "io.multiraft.lab");
-    }
-
     /** The arguments that tell {@code ./lab grade} what to grade; {@code defaultTest} if the header names no test. */
     public List<String> targetArguments(Path repository, String defaultTest) {
         List<String> arguments =
                 new ArrayList<>(List.of(header.getOrDefault("test", defaultTest).split(" ")));
         // a layer that is named is used without running the tests of its lab first
         patch().ifPresent(patch -> {
-            for (int lab = 1; lab <= MODULES.size(); lab++) {
+            for (int lab = 1; lab <= LAYER_OPTIONS.size(); lab++) {
                 arguments.add(LAYER_OPTIONS.get(lab - 1));
                 arguments.add(patch.contains(referenceOf(lab)) ? repository.toString() : "reference");
             }
@@ -190,11 +168,8 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
                 default -> files.put(section.replace("\\u001b", "\033"), code);
             }
         });
-        for (Map.Entry<String, String> file : files.entrySet()) {
-            Path path = folder.resolve(file.getKey());
-            Files.createDirectories(path.getParent());
-            Files.writeString(path, file.getValue().replace(OUTSIDE, outside.toString()));
-        }
+        files.forEach(
+                (file, code) -> FileAccess.write(folder.resolve(file), code.replace(OUTSIDE, outside.toString())));
         if (header.containsKey("link")) {
             String[] nameAndTarget = header.get("link").split(" ", 2);
             Path target = Path.of(nameAndTarget[1].replace(OUTSIDE, outside.toString()));

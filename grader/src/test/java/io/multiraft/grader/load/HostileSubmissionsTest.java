@@ -36,7 +36,7 @@ class HostileSubmissionsTest {
     @TempDir
     private Path folder;
 
-    static Stream<HostileSubmission> testedWithoutIsolation() throws IOException {
+    static Stream<HostileSubmission> testedWithoutIsolation() {
         return HostileSubmission.all().filter(each -> !each.header().containsKey("only"));
     }
 

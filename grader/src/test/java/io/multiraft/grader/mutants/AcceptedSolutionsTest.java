@@ -3,7 +3,10 @@ package io.multiraft.grader.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.SampleFiles;
 import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.BytecodeScanner;
 import io.multiraft.grader.load.BytecodeScanner.Findings;
 import io.multiraft.grader.load.CompiledPackage;
@@ -18,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +68,8 @@ class AcceptedSolutionsTest {
         List<CompiledPackage> packages = new ArrayList<>();
         for (Layer layer : LabDescription.named(entry.lab()).layers()) {
             CompiledPackage original = compile("reference", layer);
-            copyMissingFiles(Path.of(original.folder()), classes);
+            Map<String, byte[]> files = SampleFiles.filesIn(Path.of(original.folder()));
+            FileAccess.writeAll(classes, Maps.filterKeys(files, name -> !Files.exists(classes.resolve(name))));
             packages.add(new CompiledPackage(classes.toString(), original.packageName()));
         }
         List<String> arguments = new ArrayList<>(List.of(
@@ -84,17 +87,5 @@ class AcceptedSolutionsTest {
         int exitCode = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
         assertThat(exitCode).as(entry.id()).isZero();
         return packages.stream().distinct().toList();
-    }
-
-    private static void copyMissingFiles(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = to.resolve(from.relativize(file).toString());
-                Files.createDirectories(copy.getParent());
-                if (!Files.exists(copy)) {
-                    Files.copy(file, copy);
-                }
-            }
-        }
     }
 }

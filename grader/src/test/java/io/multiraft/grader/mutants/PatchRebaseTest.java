@@ -5,12 +5,13 @@ import static io.multiraft.grader.mutants.PatchFixture.diff;
 import static io.multiraft.grader.mutants.PatchFixture.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.classroom.SampleFiles;
+import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,14 +29,10 @@ class PatchRebaseTest {
     @BeforeEach
     void commitTheReferenceAndWriteAPatch() throws Exception {
         repository = Files.createDirectories(folder.resolve("repository"));
-        Path sources = PatchFixture.home().resolve("solutions/src/main/java");
-        try (Stream<Path> files = Files.walk(sources)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = repository.resolve(PatchFixture.home().relativize(file));
-                Files.createDirectories(copy.getParent());
-                Files.copy(file, copy);
-            }
-        }
+        String sources = "solutions/src/main/java";
+        FileAccess.writeAll(
+                repository.resolve(sources),
+                SampleFiles.filesIn(PatchFixture.home().resolve(sources)));
         git("init", "-q");
         git("add", ".");
         git("-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-q", "-m", "the old version");

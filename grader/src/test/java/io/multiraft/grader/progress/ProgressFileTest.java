@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -29,14 +31,12 @@ class ProgressFileTest {
     private Path home;
 
     @BeforeEach
-    void writeSomeCode() throws IOException {
+    void writeSomeCode() {
         writeCode("class RaftNode {}");
     }
 
-    private void writeCode(String code) throws IOException {
-        Path folder = home.resolve("lab1-raft/src/main/java/io/multiraft/lab1");
-        Files.createDirectories(folder);
-        Files.writeString(folder.resolve("RaftNode.java"), code);
+    private void writeCode(String code) {
+        FileAccess.write(home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java"), code);
     }
 
     private static List<TestCase> testsOf(String step) {
@@ -52,22 +52,7 @@ class ProgressFileTest {
                         GradeReport.Failure.Run.NONE,
                         Text.verbatim("hint"),
                         "handout");
-        long earned = status == Status.PASSED ? test.points() : 0;
-        return new GradeReport.Test(
-                test.name(),
-                test.title(),
-                test.points(),
-                earned,
-                status,
-                1,
-                1,
-                1,
-                42,
-                Map.of(),
-                "",
-                failure,
-                test.step(),
-                test.kind());
+        return RunFixture.result(test, status, failure);
     }
 
     private static GradeReport report(String implementation, List<GradeReport.Test> tests) {
@@ -107,7 +92,7 @@ class ProgressFileTest {
     }
 
     @Test
-    void aCodeChangeMakesResultsOutdatedUntilTheChangeIsUndone() throws IOException {
+    void aCodeChangeMakesResultsOutdatedUntilTheChangeIsUndone() {
         new ProgressFile(home).recordResults(allPassed("mine", "1A"));
         assertThat(progressOfStep(0).outdated()).isFalse();
         writeCode("class RaftNode { int changed; }");
@@ -159,9 +144,8 @@ class ProgressFileTest {
     }
 
     @Test
-    void aDamagedFileIsReplaced() throws IOException {
-        Files.createDirectories(home.resolve(".lab"));
-        Files.writeString(home.resolve(".lab/progress.json"), "{\"results\": ");
+    void aDamagedFileIsReplaced() {
+        FileAccess.write(home.resolve(".lab/progress.json"), "{\"results\": ");
         new ProgressFile(home).recordResults(allPassed("mine", "1A"));
         assertThat(progressOfStep(0).isComplete()).isTrue();
     }

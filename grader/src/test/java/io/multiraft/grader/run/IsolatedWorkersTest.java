@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.run.RunFixture.CATALOGUE;
+import static io.multiraft.grader.run.RunFixture.request;
+import static io.multiraft.grader.run.RunFixture.test;
 import static io.multiraft.grader.run.SecretsOfTestsTest.HIDDEN_TEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,11 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs code in the child processes of isolated grading. */
 class IsolatedWorkersTest {
     private static final Path REPOSITORY = Path.of(System.getProperty("lab.home"));
-    private static final TestCatalogue CATALOGUE = new TestCatalogue();
-    private static final TestMethod VISIBLE_TEST = CATALOGUE
-            .select(List.of("aLeaderIsElectedAndRemainsLeaderWithoutFaults"))
-            .get(0)
-            .method();
+    private static final TestMethod VISIBLE_TEST =
+            test("aLeaderIsElectedAndRemainsLeaderWithoutFaults").method();
 
     private static final String KILLED_BY_SIGKILL = "137";
     private static final String ENDED_BY_ITSELF = "1";
@@ -49,10 +49,6 @@ class IsolatedWorkersTest {
 
     private static Workers isolatedWorkers() {
         return new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS);
-    }
-
-    private static RunRequest request(TestMethod test, CompiledLayers classes) {
-        return new RunRequest.Runs(test, classes, List.of(1L));
     }
 
     /** Compiles a Raft that has {@code field} in its factory, and executes {@code start} when a server starts. */

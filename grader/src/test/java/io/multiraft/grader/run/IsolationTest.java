@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.run.RunFixture.withRebalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
-import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
-import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.harness.StoreWrapper;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.isolation.RecordedSubmission;
@@ -23,7 +21,6 @@ import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.node.NodeContext;
 import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftFactory;
-import io.multiraft.service.Application;
 import io.multiraft.service.StateReader;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.WriteBatch;
@@ -35,7 +32,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,20 +47,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * recorded input.
  */
 class IsolationTest {
+    private static final String ELECTION = "aLeaderIsElectedAndRemainsLeaderWithoutFaults";
+
     private record Recorded(RunOutcome outcome, ByteString record) {}
 
-    private static CompiledLayers reference(TestCase test) {
-        return new LayerCompiler(Path.of(System.getProperty("lab.home")))
-                .compile(
-                        ImplementationChoice.all("reference"),
-                        LabDescription.named(test.lab()).layers());
-    }
+    private record Replayed(RunOutcome outcome, ReplayedSubmission submission) {}
 
-    private static TestCase test(String name) {
-        return new TestCatalogue().select(List.of(name)).get(0);
-    }
-
-    private static RunRequest request(TestCase test, CompiledLayers classes) {
+    /** The first run of the test with this name, on the reference. */
+    private static RunRequest request(String name) {
+        TestCase test = RunFixture.test(name);
+        CompiledLayers classes = new LayerCompiler(Path.of(System.getProperty("lab.home")))
+                .compile(ImplementationChoice.all("reference"), test.layers());
         return new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, 1));
     }
 
@@ -76,15 +69,20 @@ class IsolationTest {
         return new Recorded(outcome, ByteString.copyFrom(bytes.toByteArray()));
     }
 
-    private static ReplayedSubmission replay(ByteString record) {
+    private static Replayed recordAndReplay(Implementations submission, RunRequest request) {
+        return replay(record(submission, request).record(), request);
+    }
+
+    private static Replayed replay(ByteString record, RunRequest request) {
         DataInputStream blocks = new DataInputStream(record.newInput());
-        return new ReplayedSubmission(() -> {
+        ReplayedSubmission submission = new ReplayedSubmission(() -> {
             try {
                 return blocks.available() == 0 ? new byte[0] : blocks.readNBytes(blocks.readInt());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
+        return new Replayed(new TestRunner(submission.implementations()).execute(request), submission);
     }
 
     @ParameterizedTest
@@ -97,65 +95,56 @@ class IsolationTest {
                 "theOwnerIsCheckedWhenACommandIsExecuted"
             })
     void aTestHasTheSameOutcomeWhenItIsRepeatedFromItsRecord(String name) {
-        TestCase test = test(name);
-        CompiledLayers classes = reference(test);
-        RunRequest request = request(test, classes);
-        Implementations submission = new Implementations(classes);
+        RunRequest request = request(name);
+        Implementations submission = new Implementations(request.classes());
         RunOutcome expected = new TestRunner(submission).execute(request);
         Recorded recorded = record(submission, request);
-        ReplayedSubmission replayed = replay(recorded.record());
-        RunOutcome judged = new TestRunner(replayed.implementations()).execute(request);
+        Replayed replayed = replay(recorded.record(), request);
 
-        assertThat(judged).isEqualTo(expected).isEqualTo(recorded.outcome());
-        assertThat(replayed.problem()).isEmpty();
-        assertThat(replayed.incarnations()).isNotEmpty();
+        assertThat(replayed.outcome()).isEqualTo(expected).isEqualTo(recorded.outcome());
+        assertThat(replayed.submission().problem()).isEmpty();
+        assertThat(replayed.submission().incarnations()).isNotEmpty();
     }
 
     @Test
     void eachServerCanBeRepeatedAlone() {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        CompiledLayers classes = reference(test);
-        Implementations submission = new Implementations(classes);
-        assertThat(incarnationsIn(submission, request(test, classes)))
-                .allMatch(incarnation -> isRepeatable(new Implementations(classes), incarnation));
+        RunRequest request = request(ELECTION);
+        Implementations submission = new Implementations(request.classes());
+        assertThat(incarnationsIn(submission, request))
+                .allMatch(incarnation -> isRepeatable(new Implementations(request.classes()), incarnation));
     }
 
     @Test
     void aContextReturnsTheSameObjectsEachTime() {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        CompiledLayers classes = reference(test);
-        Implementations submission = referenceWithHook(classes, context -> {
+        RunRequest request = request(ELECTION);
+        Implementations submission = referenceWithHook(request, context -> {
             assertThat(context.random()).isSameAs(context.random());
             assertThat(context.storage()).isSameAs(context.storage());
         });
-        assertThat(incarnationsIn(submission, request(test, classes)))
-                .allMatch(incarnation -> isRepeatable(submission, incarnation));
+        assertThat(incarnationsIn(submission, request)).allMatch(incarnation -> isRepeatable(submission, incarnation));
     }
 
     @Test
     void aReplayEndsWhenTheServersHaveReadManyGigabytes() {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        CompiledLayers classes = reference(test);
-        RunRequest request = request(test, classes);
+        RunRequest request = request(ELECTION);
         ByteString key = ByteString.copyFromUtf8("key");
         WriteBatch megabyte = WriteBatch.builder()
                 .put("large", key, ByteString.copyFrom(new byte[1 << 20]))
                 .build();
-        Implementations submission = referenceWithHook(classes, context -> {
+        Implementations submission = referenceWithHook(request, context -> {
             context.storage().write(Durability.RELAXED, megabyte);
             IntStream.range(0, 9_000).forEach(i -> context.storage().get("large", key));
         });
-        ReplayedSubmission replayed = replay(record(submission, request).record());
+        Replayed replayed = recordAndReplay(submission, request);
 
-        assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
-                .isFalse();
-        assertThat(replayed.isOverInputLimit()).isTrue();
-        assertThat(replayed.problem().map(Object::toString)).contains("the servers have read too much");
+        assertThat(replayed.outcome().hasPassed()).isFalse();
+        assertThat(replayed.submission().isOverInputLimit()).isTrue();
+        assertThat(replayed.submission().problem().map(Object::toString)).contains("the servers have read too much");
     }
 
     /** The reference Raft, whose servers pass their context to {@code beforeStart} before they start. */
-    private static Implementations referenceWithHook(CompiledLayers classes, Consumer<NodeContext> beforeStart) {
-        RaftFactory reference = new Implementations(classes).raft();
+    private static Implementations referenceWithHook(RunRequest request, Consumer<NodeContext> beforeStart) {
+        RaftFactory reference = new Implementations(request.classes()).raft();
         RaftFactory factory = (config, stateMachine, listener) -> {
             Raft raft = reference.create(config, stateMachine, listener);
             return Reflection.newProxy(Raft.class, (proxy, method, arguments) -> {
@@ -170,9 +159,8 @@ class IsolationTest {
 
     @Test
     void aServerThatUsesStateOfOthersCannotBeRepeatedAlone() {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        CompiledLayers classes = reference(test);
-        RaftFactory reference = new Implementations(classes).raft();
+        RunRequest request = request(ELECTION);
+        RaftFactory reference = new Implementations(request.classes()).raft();
         AtomicInteger servers = new AtomicInteger();
         RaftFactory sharing = (config, stateMachine, listener) -> {
             // each server calls the state machine as many times as servers have been created so far
@@ -181,23 +169,21 @@ class IsolationTest {
             }
             return reference.create(config, stateMachine, listener);
         };
-        List<IncarnationRecord> incarnations =
-                incarnationsIn(new Implementations(type -> sharing), request(test, classes));
+        List<IncarnationRecord> incarnations = incarnationsIn(new Implementations(type -> sharing), request);
         assertThat(incarnations)
                 .anyMatch(incarnation -> !isRepeatable(new Implementations(type -> sharing), incarnation));
     }
 
     static List<IncarnationRecord> incarnationsIn(Implementations submission, RunRequest request) {
-        ReplayedSubmission replayed = replay(record(submission, request).record());
-        assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
-                .isTrue();
-        return replayed.incarnations();
+        Replayed replayed = recordAndReplay(submission, request);
+        assertThat(replayed.outcome().hasPassed()).isTrue();
+        return replayed.submission().incarnations();
     }
 
     private static boolean isRepeatable(Implementations submission, IncarnationRecord incarnation) {
         Object[] factories = {submission.raft(), null, null, null, null, null, null};
-        return Arrays.equals(
-                RepeatedIncarnation.repeat(factories, incarnation.input().toByteArray()), incarnation.digest());
+        return RepeatedIncarnation.repeat(factories, incarnation.input().toByteArray())
+                .equals(incarnation.digest());
     }
 
     @Test
@@ -224,15 +210,13 @@ class IsolationTest {
                 throw exception;
             }
         };
-        TestCase test = test("eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders");
-        RunRequest request = request(test, reference(test));
+        RunRequest request = request("eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders");
         Implementations reference = new Implementations(request.classes());
         Implementations submission =
                 new Implementations(type -> type == KvStoreFactory.class ? store : reference.factory(type));
-        ReplayedSubmission replayed = replay(record(submission, request).record());
-        new TestRunner(replayed.implementations()).execute(request);
+        Replayed replayed = recordAndReplay(submission, request);
 
-        assertThat(replayed.incarnations())
+        assertThat(replayed.submission().incarnations())
                 .map(each -> each.input().toString(StandardCharsets.ISO_8859_1))
                 .anyMatch(input -> input.contains("the message"))
                 .noneMatch(input -> input.contains("sharedState"));
@@ -246,69 +230,42 @@ class IsolationTest {
     }
 
     private static IncarnationRecord incarnationOf(Implementations submission) {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        RunRequest request = request(test, reference(test));
-        ReplayedSubmission replayed = replay(record(submission, request).record());
-        new TestRunner(replayed.implementations()).execute(request);
-        return replayed.incarnations().get(0);
+        return recordAndReplay(submission, request(ELECTION))
+                .submission()
+                .incarnations()
+                .get(0);
     }
 
     @Test
     void aDamagedRecordIsRejected() {
-        TestCase test = test("aLeaderIsElectedAndRemainsLeaderWithoutFaults");
-        CompiledLayers classes = reference(test);
-        RunRequest request = request(test, classes);
-        ByteString record = record(new Implementations(classes), request).record();
+        RunRequest request = request(ELECTION);
+        ByteString record =
+                record(new Implementations(request.classes()), request).record();
         // keep only 100 bytes of the first block, and set its length to 100
         byte[] damaged = record.substring(0, Integer.BYTES + 100).toByteArray();
         ByteBuffer.wrap(damaged).putInt(0, 100);
-        ReplayedSubmission replayed = replay(ByteString.copyFrom(damaged));
-        assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
-                .isFalse();
-        assertThat(replayed.problem()).isPresent();
+        Replayed replayed = replay(ByteString.copyFrom(damaged), request);
+        assertThat(replayed.outcome().hasPassed()).isFalse();
+        assertThat(replayed.submission().problem()).isPresent();
     }
 
     @Test
     void aValueOfAnotherTypeIsRejected() {
-        TestCase test = test("anyAssignmentIsBalancedWithAsFewMovesAsPossible");
-        CompiledLayers classes = reference(test);
-        RunRequest request = request(test, classes);
-        ConfigFactory factory = new ConfigFactory() {
-            @Override
-            @SuppressWarnings({"unchecked", "rawtypes"})
-            public Rebalancer rebalancer() {
-                return (buckets, gids) -> (List) Collections.nCopies(buckets.size(), "text");
-            }
-
-            @Override
-            public Application<ConfigCommand> create(int nBuckets) {
-                throw new UnsupportedOperationException();
-            }
-        };
-        ReplayedSubmission replayed =
-                replay(record(new Implementations(type -> factory), request).record());
-        assertThat(new TestRunner(replayed.implementations()).execute(request).hasPassed())
-                .isFalse();
-        assertThat(replayed.problem())
+        RunRequest request = request("anyAssignmentIsBalancedWithAsFewMovesAsPossible");
+        @SuppressWarnings({"unchecked", "rawtypes"})
+        Rebalancer wrong = (buckets, gids) -> (List) Collections.nCopies(buckets.size(), "text");
+        Replayed replayed = recordAndReplay(withRebalancer(() -> wrong), request);
+        assertThat(replayed.outcome().hasPassed()).isFalse();
+        assertThat(replayed.submission().problem())
                 .hasValueSatisfying(problem ->
                         assertThat(problem.toString()).contains("not of the type java.util.List<java.lang.Long>"));
     }
 
     @Test
     void aSetKeepsTheOrderThatATestHasChosen() {
-        ConfigFactory factory = new ConfigFactory() {
-            @Override
-            public Rebalancer rebalancer() {
-                return (buckets, gids) -> List.copyOf(gids);
-            }
-
-            @Override
-            public Application<ConfigCommand> create(int nBuckets) {
-                throw new UnsupportedOperationException();
-            }
-        };
-        RecordedSubmission recording = new RecordedSubmission(
-                new Implementations(type -> factory), new DataOutputStream(new ByteArrayOutputStream()));
+        Implementations submission = withRebalancer(() -> (buckets, gids) -> List.copyOf(gids));
+        RecordedSubmission recording =
+                new RecordedSubmission(submission, new DataOutputStream(new ByteArrayOutputStream()));
         Rebalancer rebalancer = recording.implementations().config().rebalancer();
         assertThat(rebalancer.rebalance(List.of(), new LinkedHashSet<>(List.of(3L, 1L, 2L))))
                 .containsExactly(3L, 1L, 2L);

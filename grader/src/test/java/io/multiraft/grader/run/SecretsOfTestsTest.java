@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.run.RunFixture.request;
+import static io.multiraft.grader.run.RunFixture.test;
+import static io.multiraft.grader.run.RunFixture.withRebalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
-import io.multiraft.config.ConfigFactory;
-import io.multiraft.config.Rebalancer;
-import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.campaign.ConfigRun;
 import io.multiraft.grader.campaign.ConfigSchedules;
 import io.multiraft.grader.campaign.KvProfile;
@@ -38,7 +38,6 @@ import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
-import io.multiraft.service.Application;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,34 +53,16 @@ class SecretsOfTestsTest {
     static final TestMethod HIDDEN_TEST =
             new TestMethod(HiddenExample.class.getName(), "nineServersElectALeader", RaftTrial.class.getName());
 
-    private static TestMethod test(String name) {
-        return new TestCatalogue().select(List.of(name)).get(0).method();
-    }
-
-    private static RunRequest request(TestMethod test, CompiledLayers classes) {
-        return new RunRequest.Runs(test, classes, List.of(1L));
-    }
-
     @Test
     void theSeedIsNotAddedToAnExceptionOfTheCode() {
         RuntimeException kept = new IllegalStateException("kept");
-        ConfigFactory factory = new ConfigFactory() {
-            @Override
-            public Rebalancer rebalancer() {
-                throw kept;
-            }
+        Implementations submission = withRebalancer(() -> {
+            throw kept;
+        });
+        RunRequest request =
+                request(test("manyBucketsAreBalancedOverManyGroups").method(), new CompiledLayers(Map.of()));
 
-            @Override
-            public Application<ConfigCommand> create(int nBuckets) {
-                throw kept;
-            }
-        };
-        RunRequest request = request(test("manyBucketsAreBalancedOverManyGroups"), new CompiledLayers(Map.of()));
-
-        assertThat(new TestRunner(new Implementations(type -> factory))
-                        .execute(request)
-                        .message())
-                .contains("kept");
+        assertThat(new TestRunner(submission).execute(request).message()).contains("kept");
         assertThat(kept).hasNoSuppressedExceptions();
     }
 

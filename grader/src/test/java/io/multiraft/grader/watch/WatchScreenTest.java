@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import static io.multiraft.grader.run.RunFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
@@ -13,7 +14,6 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,25 +25,6 @@ class WatchScreenTest {
 
     private static WatchScreen screen(Optional<TestCase> failedBefore) {
         return new WatchScreen(HOME, LabStep.named("1A"), TESTS, failedBefore);
-    }
-
-    private static GradeReport.Test result(TestCase test, Status status, GradeReport.Failure failure) {
-        long earned = status == Status.PASSED ? test.points() : 0;
-        return new GradeReport.Test(
-                test.name(),
-                test.title(),
-                test.points(),
-                earned,
-                status,
-                1,
-                1,
-                1,
-                42,
-                Map.of(),
-                "",
-                failure,
-                test.step(),
-                test.kind());
     }
 
     private static GradeReport.Test passed(TestCase test) {
@@ -61,7 +42,8 @@ class WatchScreenTest {
     }
 
     private static Finding votedTwice(String message) {
-        return new Finding(Property.VOTE_ONCE, Text.verbatim(message));
+        Text facts = Text.sentences(Text.verbatim(message), Text.of("raft.voted-twice", "n1", "n2", 1, "n3", 1));
+        return new Finding(Property.VOTE_ONCE, facts);
     }
 
     private String text() {

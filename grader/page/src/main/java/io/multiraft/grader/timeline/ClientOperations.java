@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.base.Equivalence;
 import com.google.common.collect.Lists;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -35,7 +36,7 @@ final class ClientOperations {
 
     private final List<Operation> operations = new ArrayList<>();
 
-    /** Maps a {@link Call} or a {@link CommandId} to the position of its operation in {@link #operations}. */
+    /** Maps the identity of a call or a {@link CommandId} to the position of its operation in {@link #operations}. */
     private final Map<Object, Integer> positions = new HashMap<>();
 
     List<Operation> operations() {
@@ -45,24 +46,15 @@ final class ClientOperations {
     /** A client under test reports that a command begins or ends. */
     void observe(int event, int lane, ClientEvent clientEvent) {
         if (clientEvent instanceof ClientEvent.Called called) {
-            begin(new Call(called), lane, called.toString(), event);
+            begin(identityOf(called), lane, called.toString(), event);
         } else if (clientEvent instanceof ClientEvent.Returned returned) {
-            end(new Call(returned.call()), returned.resultText(), event);
+            end(identityOf(returned.call()), returned.resultText(), event);
         }
     }
 
-    /** Identifies a call by its event object. */
-    private record Call(ClientEvent.Called event) {
-        @Override
-        @SuppressWarnings("ReferenceEquality") // two calls can have the same command
-        public boolean equals(Object other) {
-            return other instanceof Call call && call.event == event;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(event);
-        }
+    /** Identifies a call by its event object, because two calls can have the same command. */
+    private static Object identityOf(ClientEvent.Called call) {
+        return Equivalence.identity().wrap(call);
     }
 
     private record CommandId(int lane, Object clientId, Object sequence) {}

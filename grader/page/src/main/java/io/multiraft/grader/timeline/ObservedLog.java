@@ -2,7 +2,10 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The log of a server as far as its messages and its status reveal it: the terms of the entries by index. */
@@ -47,21 +50,16 @@ final class ObservedLog {
      * term 1, and entry 5 has term 3. An unknown term is shown as a question mark.
      */
     String text(long firstIndex, long lastIndex) {
-        StringBuilder text = new StringBuilder();
-        int segments = 0;
+        List<String> segments = new ArrayList<>();
         for (long from = firstIndex, to; from <= lastIndex; from = to + 1) {
+            if (segments.size() == MAX_SEGMENTS) {
+                return String.join(" ", segments) + " …";
+            }
             Long term = terms.get(from);
             to = term == null ? lastUnknown(from, lastIndex) : lastOfTerm(from, term, lastIndex);
-            if (++segments > MAX_SEGMENTS) {
-                return text + " …";
-            }
-            text.append(text.length() == 0 ? "" : " ").append(from);
-            if (to > from) {
-                text.append("..").append(to);
-            }
-            text.append('@').append(term == null ? "?" : term.toString());
+            segments.add(from + (to > from ? ".." + to : "") + "@" + Objects.toString(term, "?"));
         }
-        return text.toString();
+        return String.join(" ", segments);
     }
 
     private long lastUnknown(long from, long lastIndex) {

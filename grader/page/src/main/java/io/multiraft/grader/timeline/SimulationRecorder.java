@@ -163,11 +163,6 @@ final class SimulationRecorder implements RunRecorder {
         state.update(event, nodeEventInProgress, effects, simulation.nowMicros());
         state.shardStatus()
                 .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
-        for (NodeEffect effect : effects) {
-            if (effect instanceof NodeEffect.Applied applied) {
-                event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
-            }
-        }
     }
 
     /**
@@ -186,6 +181,8 @@ final class SimulationRecorder implements RunRecorder {
             eventThatSetTimer.put(new TimerKey(lane, timer.name()), eventIndex);
         } else if (effect instanceof NodeEffect.Write write) {
             event.writes.addAll(StorageDescription.of(write.durability(), write.batch()));
+        } else if (effect instanceof NodeEffect.Applied applied) {
+            event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
         } else if (effect instanceof NodeEffect.Call call) {
             unsentMessages.add(lane, node.incarnation(), eventIndex, call);
         } else if (effect instanceof NodeEffect.Reply reply) {

@@ -42,21 +42,22 @@ public final class TimelineRecorder implements RunRecorder {
         lastSimulation = new SimulationRecorder(simulation);
     }
 
+    /** Where the events go: nowhere if the simulation has become too long. */
+    private RunRecorder recorder() {
+        return isComplete() ? lastSimulation : line -> {};
+    }
+
     @Override
     public void record(TraceRecord line) {
         trace.record(line);
         traceChars += CHARS_PER_LINE + line.kind().length() + line.detail().length();
-        if (isComplete()) {
-            lastSimulation.record(line);
-        }
+        recorder().record(line);
         lastLine = line;
     }
 
     @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message message) {
-        if (isComplete()) {
-            lastSimulation.beforeHandler(node, event, message);
-        }
+        recorder().beforeHandler(node, event, message);
     }
 
     @Override
@@ -73,23 +74,17 @@ public final class TimelineRecorder implements RunRecorder {
 
     @Override
     public void onSend(Message message) {
-        if (isComplete()) {
-            lastSimulation.onSend(message);
-        }
+        recorder().onSend(message);
     }
 
     @Override
     public void onEnRoute(Message message, long arrivalMicros) {
-        if (isComplete()) {
-            lastSimulation.onEnRoute(message, arrivalMicros);
-        }
+        recorder().onEnRoute(message, arrivalMicros);
     }
 
     @Override
     public void onReceivedByScriptedPeer(Message message) {
-        if (isComplete()) {
-            lastSimulation.onReceivedByScriptedPeer(message);
-        }
+        recorder().onReceivedByScriptedPeer(message);
     }
 
     /** Whether {@code thrown} was thrown while a simulation handled an event, and not by a later check of the test. */

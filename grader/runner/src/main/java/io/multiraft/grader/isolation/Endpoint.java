@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.text.Text;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,23 +60,21 @@ abstract class Endpoint {
     }
 
     /** Executes a method of an object of this side. */
-    final Object execute(int target, int method, Object[] arguments) throws Throwable {
+    final Object execute(int target, int number, Object[] arguments) throws Throwable {
+        Method method = BoundaryTypes.METHODS.get(number).method();
         boolean isGrader = factories.length == 0;
-        if (isGrader && BoundaryTypes.METHODS.get(method).method().getDeclaringClass() == Object.class) {
+        if (isGrader && method.getDeclaringClass() == Object.class) {
             return Text.format("run.grader-object"); // the real toString would reveal which test or oracle is calling
         }
         try {
-            return BoundaryTypes.METHODS.get(method).method().invoke(own(target), arguments);
+            return method.invoke(own(target), arguments);
         } catch (InvocationTargetException e) {
             // Java's own message would name the class of the grader that was called
             throw isGrader && e.getCause() instanceof ClassCastException
                     ? new ClassCastException(Text.format("run.argument-type"))
                     : e.getCause();
         } catch (IllegalArgumentException e) {
-            throw new InvalidRecordException(Text.of(
-                    "run.no-such-method",
-                    target,
-                    BoundaryTypes.METHODS.get(method).method().getName()));
+            throw new InvalidRecordException(Text.of("run.no-such-method", target, method.getName()));
         }
     }
 }

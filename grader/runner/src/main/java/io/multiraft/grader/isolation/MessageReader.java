@@ -85,13 +85,7 @@ final class MessageReader {
         }
     }
 
-    private int readLength() {
-        int length = readNumber(Integer.MAX_VALUE);
-        require(length);
-        return length;
-    }
-
-    /** Reads the number of elements of a collection; each element takes at least one byte. */
+    /** Reads the number of bytes or elements that follow; each element takes at least one byte. */
     int readCount() {
         int count = readNumber(Integer.MAX_VALUE);
         require(count);
@@ -99,21 +93,21 @@ final class MessageReader {
     }
 
     String readText() {
-        int length = readLength();
+        int length = readCount();
         String text = new String(buffer, position, length, StandardCharsets.UTF_8);
         position += length;
         return text;
     }
 
     ByteString readBytes() {
-        int length = readLength();
+        int length = readCount();
         ByteString bytes = ByteString.copyFrom(buffer, position, length);
         position += length;
         return bytes;
     }
 
     MessageLite readMessage(MessageLite prototype) {
-        int length = readLength();
+        int length = readCount();
         try {
             MessageLite message = prototype.getParserForType().parseFrom(buffer, position, length);
             position += length;

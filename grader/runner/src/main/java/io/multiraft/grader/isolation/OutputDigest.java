@@ -3,6 +3,7 @@ package io.multiraft.grader.isolation;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import java.util.Arrays;
 
 /** A digest of all messages that one incarnation of a server sends to the grader. */
@@ -47,8 +48,8 @@ final class OutputDigest {
     }
 
     /** The digest. No more messages can be added afterwards. */
-    byte[] finish() {
+    ByteString finish() {
         hashBlock();
-        return hasher.hash().asBytes();
+        return ByteString.copyFrom(hasher.hash().asBytes());
     }
 }

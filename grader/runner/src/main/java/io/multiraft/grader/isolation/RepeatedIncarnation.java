@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.isolation;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.Implementations;
 
 /**
@@ -26,14 +27,14 @@ public final class RepeatedIncarnation extends ReplayingEndpoint {
     }
 
     /** Repeats an incarnation and returns the digest of everything that the server has passed to the grader. */
-    public static byte[] repeat(Object[] factories, byte[] input) {
+    public static ByteString repeat(Object[] factories, byte[] input) {
         RepeatedIncarnation incarnation = new RepeatedIncarnation(factories, input);
         try {
             incarnation.executeAllCalls();
         } catch (RecordEndedException e) {
             // the incarnation has ended
         } catch (Throwable e) {
-            return new byte[DIGEST_BYTES]; // no server has this digest
+            return ByteString.copyFrom(new byte[DIGEST_BYTES]); // no server has this digest
         }
         return incarnation.digest.finish();
     }

@@ -3,7 +3,6 @@ package io.multiraft.grader.isolation;
 
 import io.multiraft.grader.load.Implementations;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
 
 /**
  * Stands for a submission in a test. It has factories that look like those of the submission, and decides to which
@@ -23,7 +22,7 @@ abstract class SubmissionProxy {
     public final Implementations implementations() {
         return new Implementations(type -> {
             load(type);
-            return RemoteObject.newProxy(type, new RemoteFactory(BoundaryTypes.FACTORIES.indexOf(type)));
+            return RemoteObject.newProxy(type, remoteFactory(BoundaryTypes.FACTORIES.indexOf(type)));
         });
     }
 
@@ -53,20 +52,13 @@ abstract class SubmissionProxy {
         return current != null ? current : beginIncarnation();
     }
 
-    private final class RemoteFactory implements InvocationHandler {
-        private final int number;
-
-        RemoteFactory(int number) {
-            this.number = number;
-        }
-
-        @Override
-        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    /** Passes calls on to the factory with this number. */
+    private InvocationHandler remoteFactory(int number) {
+        return (proxy, method, arguments) -> {
             Object[] passed = arguments == null ? new Object[0] : arguments;
-            int methodNumber = BoundaryTypes.numberOf(method);
             return method.getDeclaringClass() == Object.class
                     ? RemoteObject.invokeObjectMethod(proxy, method, passed)
-                    : endpointFor(passed).call(number, methodNumber, passed);
-        }
+                    : endpointFor(passed).call(number, BoundaryTypes.numberOf(method), passed);
+        };
     }
 }

@@ -20,7 +20,6 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -65,13 +64,10 @@ public final class ProgressFile {
     }
 
     private static Content read(Path file) {
-        if (!Files.exists(file)) {
-            return Content.EMPTY;
-        }
         try {
             return Json.read(file, Content.class);
         } catch (UncheckedIOException e) {
-            return Content.EMPTY; // the file was damaged or written by another version; the next grading replaces it
+            return Content.EMPTY; // the file is missing, damaged or of another version; the next grading replaces it
         }
     }
 
@@ -159,10 +155,7 @@ public final class ProgressFile {
     private LastFailure failureAfter(GradeReport report, ImplementationChoice implementation) {
         LastFailure previous = content.failure();
         boolean isTestedAgain = previous != null
-                && report.labs().stream()
-                        .flatMap(lab -> lab.steps().stream())
-                        .flatMap(step -> step.tests().stream())
-                        .anyMatch(test -> test.name().equals(previous.test()));
+                && report.allTests().anyMatch(test -> test.name().equals(previous.test()));
         return PrimaryFailure.of(report)
                 .map(test -> new LastFailure(
                         test.step(),

@@ -295,6 +295,16 @@ public record GradeReport(
     /** Whether the grader itself failed in any test. */
     @JsonIgnore
     public boolean hasErrors() {
-        return labs.stream().flatMap(lab -> lab.steps().stream()).anyMatch(step -> step.status() == Status.ERROR);
+        return allSteps().anyMatch(step -> step.status() == Status.ERROR);
+    }
+
+    /** The steps of all labs. */
+    public Stream<Step> allSteps() {
+        return labs.stream().flatMap(lab -> lab.steps().stream());
+    }
+
+    /** The tests of all steps. */
+    public Stream<Test> allTests() {
+        return allSteps().flatMap(step -> step.tests().stream());
     }
 }

@@ -18,8 +18,7 @@ public final class PrimaryFailure {
 
     /** All tests with a failure or an error in the steps that were started, in the order of the report. */
     static List<Test> failedTests(GradeReport report) {
-        return report.labs().stream()
-                .flatMap(lab -> lab.steps().stream())
+        return report.allSteps()
                 .filter(step -> step.status() != Status.NOT_STARTED)
                 .flatMap(step -> step.tests().stream())
                 .filter(test -> test.status() == Status.FAILED || test.status() == Status.ERROR)

@@ -8,7 +8,6 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +20,6 @@ public final class TextReport {
     /** Width of the report in columns. */
     public static final int WIDTH = 100;
 
-    private static final int LABEL_WIDTH = 12;
     private static final int MAX_REASON_LENGTH = 400;
     private static final Pattern PLACE_IN_CODE = Pattern.compile("\\w+\\.java:\\d+");
 
@@ -50,9 +48,7 @@ public final class TextReport {
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
             printWithPoints(lab.lab() + "  (" + describe(lab.layers()) + ")", lab.score(), lab.max());
-            for (GradeReport.Step step : lab.steps()) {
-                printStep(step);
-            }
+            lab.steps().forEach(this::printStep);
         }
         printPrimaryFailure(report);
         printTotals(report, wallSeconds);
@@ -214,96 +210,43 @@ public final class TextReport {
     private void printFailure(GradeReport.Test test, GradeReport.Failure failure) {
         out.println();
         out.println(Text.format("report.fix-first", test.step(), test.title()));
+        Paragraphs paragraphs = new Paragraphs(out, WIDTH);
         if (failure.property() != null) {
-            printIfKnown(
-                    Text.format("report.label-violated"),
-                    Text.format(
-                            "report.property",
-                            failure.property(),
-                            failure.property().meaning()));
-            printIfKnown(Text.format("report.label-layer"), failure.layer());
+            paragraphs.printViolated(failure.property());
+            paragraphs.print(Text.format("report.label-layer"), failure.layer());
         }
-        printIfKnown(Text.format("report.label-details"), failure.message());
+        paragraphs.print(Text.format("report.label-details"), failure.message());
         if (failure.replay() != null) {
-            printIfKnown(
-                    Text.format("report.label-time"),
-                    Text.format("report.at", number("%.3f", failure.atSeconds()), failure.atEvent()));
+            String time = Text.format("report.at", number("%.3f", failure.atSeconds()), failure.atEvent());
+            paragraphs.print(Text.format("report.label-time"), time);
         }
         // Only randomized tests have a schedule. For them, failure.story() is the list of faults. For all other tests,
         // it is the list of events.
-        printParagraphs(
-                out,
-                WIDTH,
+        paragraphs.printAll(
                 failure.schedule() == null ? Text.format("report.label-events") : Text.format("report.label-faults"),
                 failure.story());
-        printIfKnown(
-                Text.format("report.label-hint"),
-                failure.hint() == null ? null : Text.format("report.more-hints", failure.hint()));
-        printIfKnown(Text.format("report.label-handout"), failure.handout());
-        printIfKnown(Text.format("report.label-replay"), failure.replay());
-        printIfKnown(Text.format("report.label-trace"), failure.trace());
-        printIfKnown(
-                Text.format("report.label-picture"),
-                failure.picture() == null
-                        ? null
-                        : home.resolve(failure.picture()).toUri().toString());
-    }
-
-    /** Prints a paragraph with a label, wrapped to the width of the report; prints nothing if {@code text} is null. */
-    private void printIfKnown(String label, String text) {
-        if (text != null) {
-            printParagraph(out, label, text);
+        if (failure.hint() != null) {
+            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.hint()));
+        }
+        paragraphs.print(Text.format("report.label-handout"), failure.handout());
+        paragraphs.print(Text.format("report.label-replay"), failure.replay());
+        paragraphs.print(Text.format("report.label-trace"), failure.trace());
+        if (failure.picture() != null) {
+            String address = home.resolve(failure.picture()).toUri().toString();
+            paragraphs.print(Text.format("report.label-picture"), address);
         }
     }
 
     /** Prints a paragraph with a label, wrapped to the width of the report. */
     public static void printParagraph(PrintWriter out, String label, String text) {
-        printParagraph(out, WIDTH, label, text);
-    }
-
-    /** Prints a paragraph with a label, wrapped to {@code width} columns. */
-    public static void printParagraph(PrintWriter out, int width, String label, String text) {
-        String indent = String.format("  %-" + (LABEL_WIDTH - 2) + "s", label);
-        for (String line : wrapped(text, width - LABEL_WIDTH)) {
-            out.println(indent + line);
-            indent = " ".repeat(LABEL_WIDTH);
-        }
-    }
-
-    /** Prints a paragraph for each of the {@code texts}. Only the first one has the label. */
-    public static void printParagraphs(PrintWriter out, int width, String label, List<String> texts) {
-        for (int i = 0; i < texts.size(); i++) {
-            printParagraph(out, width, i == 0 ? label : "", texts.get(i));
-        }
-    }
-
-    private static List<String> wrapped(String text, int width) {
-        List<String> lines = new ArrayList<>();
-        StringBuilder line = new StringBuilder();
-        for (String word : text.split(" ", -1)) {
-            if (line.length() > 0 && line.length() + 1 + word.length() > width) {
-                lines.add(line.toString());
-                line.setLength(0);
-            }
-            line.append(line.length() == 0 ? "" : " ").append(word);
-        }
-        lines.add(line.toString());
-        return lines;
+        new Paragraphs(out, WIDTH).print(label, text);
     }
 
     private void printTotals(GradeReport report, double wallSeconds) {
-        long runs = 0;
-        long events = 0;
-        double virtualSeconds = 0;
-        for (GradeReport.Lab lab : report.labs()) {
-            for (GradeReport.Step step : lab.steps()) {
-                for (GradeReport.Test test : step.tests()) {
-                    runs += test.runs();
-                    events += test.events();
-                    virtualSeconds += test.virtualSeconds();
-                }
-            }
-        }
+        long runs = report.allTests().mapToLong(GradeReport.Test::runs).sum();
+        long events = report.allTests().mapToLong(GradeReport.Test::events).sum();
+        double virtualSeconds =
+                report.allTests().mapToDouble(GradeReport.Test::virtualSeconds).sum();
         out.println();
         out.println(Text.format(
                 "report.totals",

@@ -9,6 +9,7 @@ import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -118,28 +119,18 @@ final class EarlierLabResults {
     /** The problems and the next task in {@code report}; {@code hiddenTests} contains the names of hidden tests. */
     static LabResult summarize(GradeReport report, Set<String> hiddenTests) {
         Map<String, Text> problems = new TreeMap<>();
-        boolean hasFailedStep = false;
-        for (GradeReport.Lab lab : report.labs()) {
-            for (GradeReport.Step step : lab.steps()) {
-                if (step.status() == GradeReport.Status.NOT_STARTED) {
-                    problems.put(step.step(), Text.of("run.step-not-started", step.step()));
-                } else {
-                    whyStepDoesNotPass(step, hiddenTests).ifPresent(reason -> problems.put(step.step(), reason));
-                }
-                if (step.status() != GradeReport.Status.PASSED && step.status() != GradeReport.Status.NOT_STARTED) {
-                    hasFailedStep = true;
-                }
-            }
-        }
+        report.allSteps()
+                .forEach(step ->
+                        whyStepDoesNotPass(step, hiddenTests).ifPresent(reason -> problems.put(step.step(), reason)));
+        boolean hasFailedStep = report.allSteps()
+                .anyMatch(step -> step.status() != Status.PASSED && step.status() != Status.NOT_STARTED);
         return new LabResult(problems, hasFailedStep ? Text.EMPTY : firstTask(report, hiddenTests));
     }
 
     /** Ignores hidden tests, because a submission could describe them in a {@code TodoException}. */
     private static Text firstTask(GradeReport report, Set<String> hiddenTests) {
-        return report.labs().stream()
-                .flatMap(lab -> lab.steps().stream())
-                .flatMap(step -> step.tests().stream())
-                .filter(test -> test.status() == GradeReport.Status.NOT_STARTED && !hiddenTests.contains(test.name()))
+        return report.allTests()
+                .filter(test -> test.status() == Status.NOT_STARTED && !hiddenTests.contains(test.name()))
                 .findFirst()
                 .map(test -> test.failure().facts())
                 .orElse(Text.EMPTY);
@@ -150,8 +141,11 @@ final class EarlierLabResults {
      * reason. Empty if all tests pass. The reason of a hidden test is left out, because a submission can choose it.
      */
     private static Optional<Text> whyStepDoesNotPass(GradeReport.Step step, Set<String> hiddenTests) {
+        if (step.status() == Status.NOT_STARTED) {
+            return Optional.of(Text.of("run.step-not-started", step.step()));
+        }
         return step.tests().stream()
-                .filter(test -> test.status() != GradeReport.Status.PASSED)
+                .filter(test -> test.status() != Status.PASSED)
                 .findFirst()
                 .map(test -> hiddenTests.contains(test.name())
                         ? Text.of("run.step-fails-hidden-test", step.step())
@@ -160,7 +154,7 @@ final class EarlierLabResults {
 
     private static Text describeFailure(String step, GradeReport.Test test) {
         // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
-        if (test.status() == GradeReport.Status.NOT_STARTED) {
+        if (test.status() == Status.NOT_STARTED) {
             return Text.of("run.step-not-finished", step);
         }
         return test.failure().property() == null

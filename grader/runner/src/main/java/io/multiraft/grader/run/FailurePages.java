@@ -7,22 +7,22 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The pages that show failed runs, in the folder {@code .lab/failures}. */
-public final class FailurePages {
-    private final Path folder;
-
-    /** The pages in the repository {@code home}. */
-    public FailurePages(Path home) {
-        folder = home.resolve(".lab/failures");
+/** The pages that show failed runs and the files that belong to them, in the repository {@code home}. */
+public record FailurePages(Path home) {
+    Path folder() {
+        return home.resolve(".lab/failures");
     }
 
-    /**
-     * The latest page whose file name begins with {@code prefix}; empty if there is none. The name of a page begins
-     * with the name of its test.
-     */
+    /** The files whose names begin with {@code prefix}. The name of a file begins with the name of its test. */
+    Stream<File> files(String prefix) {
+        return Stream.ofNullable(folder().toFile().listFiles((dir, name) -> name.startsWith(prefix)))
+                .flatMap(Stream::of);
+    }
+
+    /** The latest page whose file name begins with {@code prefix}; empty if there is none. */
     public Optional<Path> latest(String prefix) {
-        File[] pages = folder.toFile().listFiles((dir, name) -> name.startsWith(prefix) && name.endsWith(".html"));
-        return Stream.of(pages == null ? new File[0] : pages)
+        return files(prefix)
+                .filter(file -> file.getName().endsWith(".html"))
                 .max(Comparator.comparingLong(File::lastModified))
                 .map(File::toPath);
     }

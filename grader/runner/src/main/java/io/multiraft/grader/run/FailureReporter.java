@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.course.Hints;
@@ -14,21 +13,19 @@ import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Describes a failed run so that a student can understand it: the smallest fault schedule found that causes the same
  * failure, its trace, the faulty layer and the command that replays the run.
  */
 final class FailureReporter {
-    private static final int SCHEDULE_FORMAT_VERSION = 1;
-
     /** After traces of this total size, no more are written, so that code under test cannot fill the disk. */
     private static final long MAX_TRACE_BYTES = 200L << 20;
 
@@ -55,13 +52,9 @@ final class FailureReporter {
 
     /** Describes the failure as it occurred, without running anything again. */
     Failure describeBriefly(PlannedTest planned, RunOutcome failed) {
-        return describeWithoutFiles(
-                planned,
-                failed,
-                null,
-                failed.lastRun()
-                        .map(run -> replayCommand(planned.test(), run.input().seed(), null))
-                        .orElse(null));
+        Optional<String> replay = failed.lastRun()
+                .map(run -> replayCommand(planned.test(), run.input().seed(), null));
+        return describeWithoutFiles(planned, failed, null, replay.orElse(null));
     }
 
     /**
@@ -69,22 +62,19 @@ final class FailureReporter {
      * schedule and writes its trace and page. This takes up to a few seconds.
      */
     Failure analyse(PlannedTest planned, RunOutcome failed) {
-        if (!(failed instanceof RunOutcome.FailedInRun failure)) {
-            // no single run shows the failure: the process ended, for example, or two equal runs differed
-            return describeWithoutFiles(
-                    planned,
-                    failed,
-                    faultyLayerFinder.find(planned, failed.lastRun().map(RunOutcome.LastRun::input)),
-                    null);
+        if (failed instanceof RunOutcome.FailedInRun failure) {
+            return analyse(planned, failure);
         }
-        return analyse(planned, failure);
+        // no single run shows the failure: the process ended, for example, or two equal runs differed
+        String layer = faultyLayerFinder.find(planned, failed.lastRun().map(RunOutcome.LastRun::input));
+        return describeWithoutFiles(planned, failed, layer, null);
     }
 
     private Failure analyse(PlannedTest planned, RunOutcome.FailedInRun failed) {
         TestCase test = planned.test();
         long seed = failed.run().input().seed();
         String name = test.name() + "-" + seed;
-        Path folder = folder();
+        Path folder = new FailurePages(home).folder();
         folder.toFile().mkdirs();
         Path file = folder.resolve(name + ".schedule.json");
         Path originalFile = folder.resolve(name + ".original.json");
@@ -95,6 +85,7 @@ final class FailureReporter {
         RunInput input = shrunk.run().input();
         Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
+        Path page = folder.resolve(name + ".html");
         boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, input, trace);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
@@ -110,8 +101,7 @@ final class FailureReporter {
             List<Text> storyOfPage = story.stream()
                     .map(line -> line.replace(original, Text.EMPTY))
                     .toList();
-            TimelinePage.writeFromData(
-                    pageFileFor(trace), heading(test, shrunk, storyOfPage, replay), timelineFileFor(trace));
+            TimelinePage.writeFromData(page, heading(test, shrunk, storyOfPage, replay), timelineFileFor(trace));
         }
         Failure.Run run = new Failure.Run(
                 shrunk.run().micros(),
@@ -120,7 +110,7 @@ final class FailureReporter {
                 story,
                 scheduleFile == null ? null : relativePath(scheduleFile),
                 traced && trace.toFile().length() > 0 ? relativePath(trace) : null, // empty without a simulation
-                hasPage ? relativePath(pageFileFor(trace)) : null,
+                hasPage ? relativePath(page) : null,
                 replay);
         return describe(test, shrunk, faultyLayerFinder.find(planned, Optional.of(input)), run);
     }
@@ -133,7 +123,7 @@ final class FailureReporter {
                 property == null ? null : property.name(),
                 property == null ? null : property.meaning(),
                 outcome.hasPassed() ? null : outcome.message(),
-                TimelinePage.Evidence.of(new Finding(property, outcome.facts())),
+                TimelinePage.Evidence.of(outcome.finding()),
                 property == null ? null : hint(test, outcome).toString(),
                 test.step(),
                 test.title(),
@@ -179,8 +169,7 @@ final class FailureReporter {
     }
 
     private static Failure describe(TestCase test, RunOutcome failed, String layer, Failure.Run run) {
-        return Failure.of(
-                new Finding(failed.property(), failed.facts()), layer, run, hint(test, failed), test.handoutSection());
+        return Failure.of(failed.finding(), layer, run, hint(test, failed), test.handoutSection());
     }
 
     /** The first level of the hint for a failure of {@code test}; null if no property was violated. */
@@ -190,16 +179,9 @@ final class FailureReporter {
                 : null;
     }
 
-    private Path folder() {
-        return home.resolve(".lab/failures");
-    }
-
     /** Deletes the files of earlier gradings of {@code test}. */
     void deleteFiles(TestCase test) {
-        String[] names = folder().toFile().list((dir, name) -> name.startsWith(test.name() + "-"));
-        if (names != null) {
-            Stream.of(names).forEach(name -> folder().resolve(name).toFile().delete());
-        }
+        new FailurePages(home).files(test.name() + "-").forEach(File::delete);
     }
 
     /**
@@ -226,21 +208,13 @@ final class FailureReporter {
         Json.write(
                 file,
                 new StoredSchedule(
-                        SCHEDULE_FORMAT_VERSION, test.name(), outcome.property(), outcome.message(), schedule));
-    }
-
-    /** The file for the page that shows the run with this trace. */
-    private static Path pageFileFor(Path trace) {
-        return siblingOf(trace, ".html");
+                        StoredSchedule.FORMAT, test.name(), outcome.property(), outcome.message(), schedule));
     }
 
     /** The file for the data of the page that shows the run with this trace. */
     static Path timelineFileFor(Path trace) {
-        return siblingOf(trace, ".timeline.json");
-    }
-
-    private static Path siblingOf(Path trace, String suffix) {
-        return trace.resolveSibling(trace.getFileName().toString().replaceFirst("(\\.trace\\.txt)?$", suffix));
+        return trace.resolveSibling(
+                trace.getFileName().toString().replaceFirst("(\\.trace\\.txt)?$", ".timeline.json"));
     }
 
     /** Repeats the run and writes its trace. Returns false if the trace is incomplete, because the process ended. */

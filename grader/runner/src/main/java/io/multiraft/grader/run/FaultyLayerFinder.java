@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -16,21 +15,11 @@ import java.util.Optional;
  * does not identify that layer: if Raft forgets a vote, for example, this may only become visible as a stale read of
  * the key-value store.
  */
-final class FaultyLayerFinder {
+record FaultyLayerFinder(LayerCompiler compiler, Workers workers, RunSeeds seeds) {
     private static final String REFERENCE = "reference";
 
     /** Maximum number of random runs to try if the original failure does not recur when one layer is tested alone. */
     private static final long RANDOM_RUNS = 50;
-
-    private final LayerCompiler compiler;
-    private final Workers workers;
-    private final RunSeeds seeds;
-
-    FaultyLayerFinder(LayerCompiler compiler, Workers workers, RunSeeds seeds) {
-        this.compiler = compiler;
-        this.workers = workers;
-        this.seeds = seeds;
-    }
 
     /**
      * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer that
@@ -40,8 +29,7 @@ final class FaultyLayerFinder {
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
     String find(PlannedTest planned, Optional<RunInput> run) {
-        List<Layer> layers = LabDescription.named(planned.test().lab()).layers();
-        List<String> suspects = layers.stream()
+        List<String> suspects = planned.test().layers().stream()
                 .filter(layer -> !planned.choice().of(layer).equals(REFERENCE))
                 .map(Layer::label)
                 .distinct()
@@ -62,14 +50,13 @@ final class FaultyLayerFinder {
     /** Runs the test with {@code suspect} as the only layer under test. Returns whether it fails. */
     private boolean failsWithOnly(PlannedTest planned, Optional<RunInput> run, String suspect) {
         ImplementationChoice isolated = ImplementationChoice.all(REFERENCE);
-        List<Layer> layers = LabDescription.named(planned.test().lab()).layers();
-        for (Layer layer : layers) {
+        TestCase test = planned.test();
+        for (Layer layer : test.layers()) {
             isolated = layer.label().equals(suspect)
                     ? isolated.with(layer, planned.choice().of(layer))
                     : isolated;
         }
-        CompiledLayers classes = compiler.compile(isolated, layers);
-        TestCase test = planned.test();
+        CompiledLayers classes = compiler.compile(isolated, test.layers());
         RunInput input = run.orElseGet(() -> new RunInput.Seed(seeds.of(test.name(), 0)));
         return failsWhenRun(new RunRequest.SingleRun(test.method(), classes, input))
                 || (test.hasRandomRuns()

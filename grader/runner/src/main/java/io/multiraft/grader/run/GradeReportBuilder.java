@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.course.LabDescription;
+import com.google.common.collect.Multimaps;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.text.Text;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,53 +16,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Builds the {@link GradeReport} from the outcomes of all tests. */
-final class GradeReportBuilder {
-    private final long seed;
-    private final List<Text> notes;
-    private final BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain;
-    private final Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods;
-
-    /**
-     * Creates a builder.
-     *
-     * @param seed seed of the whole grading; 0 if it is secret
-     * @param explain describes a failure
-     * @param unwrittenMethods finds the methods that are still to be written in the step of a test
-     */
-    GradeReportBuilder(
-            long seed,
-            List<Text> notes,
-            BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain,
-            Function<PlannedTest, List<UnwrittenMethod>> unwrittenMethods) {
-        this.seed = seed;
-        this.notes = notes;
-        this.explain = explain;
-        this.unwrittenMethods = unwrittenMethods;
-    }
-
-    GradeReport build(Collection<Grading.Tally> tallies) {
-        Map<String, Map<String, List<GradeReport.Test>>> testsByLab = new LinkedHashMap<>();
-        Map<String, Map<String, String>> layersOf = new LinkedHashMap<>();
-        Map<String, PlannedTest> firstTestByStep = new HashMap<>();
-        for (Grading.Tally tally : tallies) {
-            String labName = tally.test().lab();
-            firstTestByStep.putIfAbsent(tally.test().step(), tally.planned());
-            layersOf.computeIfAbsent(
-                    labName,
-                    lab -> tally.planned()
-                            .choice()
-                            .byLabel(LabDescription.named(lab).layers()));
-            testsByLab
-                    .computeIfAbsent(tally.test().lab(), lab -> new LinkedHashMap<>())
-                    .computeIfAbsent(tally.test().step(), step -> new ArrayList<>())
-                    .add(test(tally));
-        }
-        List<GradeReport.Lab> labs = new ArrayList<>();
-        testsByLab.forEach((lab, steps) -> labs.add(lab(lab, layersOf.get(lab), steps, firstTestByStep)));
+/**
+ * Builds the {@link GradeReport} from the outcomes of all tests.
+ *
+ * @param seed seed of the whole grading; 0 if it is secret
+ * @param explain describes a failure
+ * @param compiler finds the methods that are still to be written
+ */
+record GradeReportBuilder(
+        long seed, BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain, LayerCompiler compiler) {
+    GradeReport build(Collection<Grading.Tally> tallies, List<Text> notes) {
+        List<GradeReport.Lab> labs =
+                groups(tallies, TestCase::lab).map(this::lab).toList();
         Map<String, String> layers = new LinkedHashMap<>();
-        layersOf.values().forEach(layers::putAll);
+        labs.forEach(lab -> layers.putAll(lab.layers()));
         return new GradeReport(
                 labs.stream().mapToLong(GradeReport.Lab::score).sum(),
                 labs.stream().mapToLong(GradeReport.Lab::max).sum(),
@@ -73,25 +41,34 @@ final class GradeReportBuilder {
                 labs);
     }
 
-    private GradeReport.Lab lab(
-            String name,
-            Map<String, String> layers,
-            Map<String, List<GradeReport.Test>> byStep,
-            Map<String, PlannedTest> firstTestByStep) {
-        List<GradeReport.Step> steps = new ArrayList<>();
-        byStep.forEach((step, tests) -> steps.add(step(step, tests, firstTestByStep.get(step))));
+    /** The tallies whose tests have the same {@code key}, in their order. */
+    private static Stream<List<Grading.Tally>> groups(
+            Collection<Grading.Tally> tallies, Function<TestCase, String> key) {
+        return Multimaps.asMap(Multimaps.index(tallies, tally -> key.apply(tally.test()))).values().stream();
+    }
+
+    private GradeReport.Lab lab(List<Grading.Tally> tallies) {
+        PlannedTest first = tallies.get(0).planned();
+        List<GradeReport.Step> steps =
+                groups(tallies, TestCase::step).map(this::step).toList();
         return new GradeReport.Lab(
-                name,
+                first.test().lab(),
                 steps.stream().mapToLong(GradeReport.Step::score).sum(),
                 steps.stream().mapToLong(GradeReport.Step::max).sum(),
-                layers,
+                first.choice().byLabel(first.test().layers()),
                 steps);
     }
 
-    private GradeReport.Step step(String name, List<GradeReport.Test> tests, PlannedTest firstTest) {
+    private GradeReport.Step step(List<Grading.Tally> tallies) {
+        PlannedTest first = tallies.get(0).planned();
+        String name = first.test().step();
+        List<GradeReport.Test> tests = tallies.stream().map(this::test).toList();
         Status status =
                 Status.worst(tests.stream().map(GradeReport.Test::status).toList());
-        List<UnwrittenMethod> open = status == Status.PASSED ? List.of() : unwrittenMethods.apply(firstTest);
+        boolean wasRun = !(first.outcomeWithoutRun().orElse(null) instanceof RunOutcome.NotRun);
+        List<UnwrittenMethod> open = wasRun && status != Status.PASSED
+                ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name)
+                : List.of();
         return new GradeReport.Step(
                 name,
                 tests.stream().mapToLong(GradeReport.Test::earned).sum(),

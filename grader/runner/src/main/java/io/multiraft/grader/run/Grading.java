@@ -3,16 +3,12 @@ package io.multiraft.grader.run;
 
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +17,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -172,35 +169,23 @@ public final class Grading {
             if (cancelled) {
                 throw new CancellationException();
             }
-            applyCrossCheck(crossCheck, tallies.values());
-            confirm(tallies.values(), workers);
+            confirm(tallies.values(), crossCheck, workers);
             if (isolation.filter(Sandbox::isStopped).isPresent()) {
                 throw new CancellationException();
             }
         }
         FailureReporter reporter =
                 new FailureReporter(home, requested, new FaultyLayerFinder(compiler, workers, seeds), workers);
-        if (brief) {
-            return new GradeReportBuilder(
-                            seeds.base(), planner.notes(), reporter::describeBriefly, this::unwrittenMethods)
-                    .build(tallies.values());
+        if (!brief) {
+            tallies.keySet().forEach(reporter::deleteFiles);
         }
-        tallies.keySet().forEach(reporter::deleteFiles);
-        return new GradeReportBuilder(seeds.base(), planner.notes(), reporter::analyse, this::unwrittenMethods)
-                .build(tallies.values());
+        return new GradeReportBuilder(seeds.base(), brief ? reporter::describeBriefly : reporter::analyse, compiler)
+                .build(tallies.values(), planner.notes());
     }
 
     /** Ends the grading as soon as possible. Any thread may call this. */
     public void cancel() {
         cancelled = true;
-    }
-
-    private List<UnwrittenMethod> unwrittenMethods(PlannedTest planned) {
-        TestCase test = planned.test();
-        return planned.outcomeWithoutRun().orElse(null) instanceof RunOutcome.NotRun
-                ? List.of()
-                : compiler.unwrittenMethods(
-                        planned.choice(), LabDescription.named(test.lab()).layers(), test.step());
     }
 
     /** Returns all slices in the order of the tests, and adds a tally for each test to {@code tallies}. */
@@ -251,21 +236,15 @@ public final class Grading {
         }
     }
 
-    private static void applyCrossCheck(CrossProcessCheck crossCheck, Collection<Tally> tallies) {
-        tallies.stream()
-                .filter(tally ->
-                        tally.firstFailedSlice == Long.MAX_VALUE && tally.test().hasRandomRuns())
-                .forEach(tally -> tally.add(0, crossCheck.verify(tally.test(), tally.outcomes.get(0L))));
-    }
-
     /**
-     * Lets the workers confirm all tests that have passed. With isolation, the workers may notice only now that a
-     * server cheats.
+     * Confirms all tests that have passed: without isolation by their runs in a second process; with isolation by the
+     * workers, which may notice only now that a server cheats.
      */
-    private static void confirm(Collection<Tally> tallies, Workers workers) {
+    private static void confirm(Collection<Tally> tallies, CrossProcessCheck crossCheck, Workers workers) {
         for (Tally tally : tallies) {
             if (tally.firstFailedSlice == Long.MAX_VALUE) {
-                tally.add(0, workers.confirm(tally.test(), tally.outcomes.get(0L)));
+                RunOutcome checked = crossCheck.verify(tally.test(), tally.outcomes.get(0L));
+                tally.add(0, workers.confirm(tally.test(), checked));
             }
         }
     }
@@ -317,11 +296,7 @@ public final class Grading {
         traceFile.toAbsolutePath().getParent().toFile().mkdirs();
         PlannedTest planned = planner.plan(test);
         if (planned.outcomeWithoutRun().isPresent()) {
-            try {
-                Files.writeString(traceFile, ""); // there is no run, so the trace is empty
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            FileAccess.write(traceFile, ""); // there is no run, so the trace is empty
             return planned.outcomeWithoutRun().get();
         }
         try (WorkerPool worker = new WorkerPool(1, jvmOptions)) {
@@ -354,7 +329,7 @@ public final class Grading {
     /** Collects the outcomes of the slices of one test, which may arrive in any order. */
     static final class Tally {
         private final PlannedTest planned;
-        private final Map<Long, RunOutcome> outcomes = new TreeMap<>();
+        private final NavigableMap<Long, RunOutcome> outcomes = new TreeMap<>();
         private long firstFailedSlice = Long.MAX_VALUE; // the number of its first run; MAX_VALUE if none has failed
 
         Tally(PlannedTest planned) {
@@ -386,13 +361,7 @@ public final class Grading {
 
         /** Outcomes in the order of the runs, up to and including the first failed slice. */
         List<RunOutcome> outcomes() {
-            List<RunOutcome> inOrder = new ArrayList<>();
-            outcomes.forEach((from, outcome) -> {
-                if (from <= firstFailedSlice) {
-                    inOrder.add(outcome);
-                }
-            });
-            return inOrder;
+            return List.copyOf(outcomes.headMap(firstFailedSlice, true).values());
         }
     }
 }

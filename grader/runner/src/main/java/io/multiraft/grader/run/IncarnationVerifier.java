@@ -3,14 +3,15 @@ package io.multiraft.grader.run;
 
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
 import io.multiraft.grader.text.Text;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -184,7 +185,7 @@ final class IncarnationVerifier implements AutoCloseable {
         sender.setDaemon(true);
         sender.start();
         for (int i = 0; i < tasks.size(); i++) {
-            if (!Arrays.equals(readDigest(process), tasks.get(i).incarnation().digest())) {
+            if (!readDigest(process.replies()).equals(tasks.get(i).incarnation().digest())) {
                 return i;
             }
         }
@@ -193,17 +194,14 @@ final class IncarnationVerifier implements AutoCloseable {
         return tasks.size();
     }
 
-    /** The next digest; empty if the process has ended or has sent anything else. */
-    private static byte[] readDigest(SubmissionProcess process) {
-        byte[] nothing = {};
+    /** The next digest; shorter than a digest if the process has ended or has sent anything else. */
+    private static ByteString readDigest(DataInputStream replies) {
         try {
-            if (process.replies().readInt() != DIGEST_BYTES) {
-                return nothing;
-            }
-            byte[] digest = process.replies().readNBytes(DIGEST_BYTES);
-            return digest.length == DIGEST_BYTES ? digest : nothing;
+            return replies.readInt() == DIGEST_BYTES
+                    ? ByteString.copyFrom(replies.readNBytes(DIGEST_BYTES))
+                    : ByteString.EMPTY;
         } catch (IOException e) {
-            return nothing;
+            return ByteString.EMPTY;
         }
     }
 

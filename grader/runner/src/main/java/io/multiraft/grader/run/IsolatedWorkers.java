@@ -10,13 +10,13 @@ import io.multiraft.grader.text.Text;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
  * Judges tests in this process, which contains no class of the submission. A child process runs each test and records
@@ -44,7 +44,7 @@ final class IsolatedWorkers implements Workers {
     private final Sandbox sandbox;
     private final List<String> options;
     private final ScanResults scanResults = new ScanResults();
-    private final Map<ProcessKind, Deque<SubmissionProcess>> idle = new HashMap<>();
+    private final Map<ProcessKind, Deque<SubmissionProcess>> idle = new ConcurrentHashMap<>();
     private final IncarnationVerifier verifier;
 
     /**
@@ -69,7 +69,9 @@ final class IsolatedWorkers implements Workers {
         if (request.test().hidden() && nondeterminism.isPresent()) {
             return new RunOutcome.FailedOutsideRun(Property.DETERMINISM, nondeterminism.get());
         }
-        return recordAndJudge(request, takeProcess(ProcessKind.of(request)), /* mayRetry= */ true);
+        ProcessKind kind = ProcessKind.of(request);
+        SubmissionProcess process = idleProcesses(kind).poll();
+        return recordAndJudge(request, process == null ? startProcess(kind) : process, /* mayRetry= */ true);
     }
 
     private RunOutcome recordAndJudge(RunRequest request, SubmissionProcess process, boolean mayRetry) {
@@ -82,7 +84,7 @@ final class IsolatedWorkers implements Workers {
         RunOutcome outcome = scanResults.checkDeterminism(request.classes(), record.complete(judged, submission));
         process.requestCompleted();
         if (record.isComplete()) {
-            returnProcess(kind, process);
+            idleProcesses(kind).push(process);
         } else if (mayRetry && process.wasKilledFromOutside()) {
             process.close();
             return recordAndJudge(request, startProcess(kind), /* mayRetry= */ false);
@@ -108,32 +110,18 @@ final class IsolatedWorkers implements Workers {
         return verifier.confirm(test.method(), outcome);
     }
 
-    private SubmissionProcess takeProcess(ProcessKind kind) {
-        synchronized (idle) {
-            Deque<SubmissionProcess> processes = idle.get(kind);
-            if (processes != null && !processes.isEmpty()) {
-                return processes.pop();
-            }
-        }
-        return startProcess(kind);
+    private Deque<SubmissionProcess> idleProcesses(ProcessKind kind) {
+        return idle.computeIfAbsent(kind, key -> new ConcurrentLinkedDeque<>());
     }
 
     private SubmissionProcess startProcess(ProcessKind kind) {
         return new SubmissionProcess(sandbox, SubmissionWorker.RECORD, kind.classes(), options);
     }
 
-    private void returnProcess(ProcessKind kind, SubmissionProcess process) {
-        synchronized (idle) {
-            idle.computeIfAbsent(kind, key -> new ArrayDeque<>()).push(process);
-        }
-    }
-
     @Override
     public void close() {
-        synchronized (idle) {
-            idle.values().forEach(processes -> processes.forEach(SubmissionProcess::close));
-            idle.clear();
-        }
+        idle.values().forEach(processes -> processes.forEach(SubmissionProcess::close));
+        idle.clear();
         verifier.close();
     }
 

@@ -4,7 +4,9 @@ package io.multiraft.grader.run;
 import io.multiraft.grader.text.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -71,9 +73,12 @@ final class OutputCapture extends OutputStream {
 
     private final OutputStream passThrough;
 
-    /** Discards all output that is not captured. */
-    OutputCapture() {
-        this(OutputStream.nullOutputStream());
+    /** Gives code under test an empty input, and sends what it prints through an {@code OutputCapture}. */
+    static void replaceStandardStreams(OutputStream passThrough) {
+        PrintStream output = new PrintStream(new OutputCapture(passThrough), false, StandardCharsets.UTF_8);
+        System.setIn(InputStream.nullInputStream());
+        System.setOut(output);
+        System.setErr(output);
     }
 
     /** Passes all output, captured or not, on to {@code passThrough}. */

@@ -49,6 +49,11 @@ public sealed interface RunOutcome {
         return null;
     }
 
+    /** The property and the facts as data. */
+    default Finding finding() {
+        return new Finding(property(), facts());
+    }
+
     /** Whether all runs passed. */
     default boolean hasPassed() {
         return status() == GradeReport.Status.PASSED;
@@ -88,11 +93,6 @@ public sealed interface RunOutcome {
 
     /** A property was violated. */
     sealed interface Failure extends RunOutcome {
-
-        /** The violation as data. */
-        default Finding finding() {
-            return new Finding(property(), facts());
-        }
 
         @Override
         default GradeReport.Status status() {

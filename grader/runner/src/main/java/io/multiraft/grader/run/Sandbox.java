@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Joiner;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.console.Console;
@@ -203,11 +204,7 @@ public final class Sandbox {
         command.add(JavaCommand.executable());
         command.addAll(JavaCommand.inheritedOptions());
         command.addAll(options);
-        command.addAll(List.of(
-                "-cp",
-                String.join(
-                        File.pathSeparator,
-                        classPath.stream().map(Path::toString).toList())));
+        command.addAll(List.of("-cp", Joiner.on(File.pathSeparator).join(classPath)));
         command.addAll(program);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> !(Console.IS_WINDOWS && name.matches("(?i)SystemRoot|TE?MP")));

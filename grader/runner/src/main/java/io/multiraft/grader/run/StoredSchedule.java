@@ -20,7 +20,7 @@ import java.nio.file.Path;
  * @param message facts about the violation
  */
 public record StoredSchedule(int format, String test, Property property, String message, Schedule schedule) {
-    private static final int FORMAT = 1;
+    static final int FORMAT = 1;
 
     /**
      * Reads a file of this or an earlier release.

@@ -18,17 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Compiles sources that are not trusted. The compiler runs in a separate process with limited time and memory. */
-final class SubmissionCompiler implements LayerCompiler.Compilation {
+record SubmissionCompiler(Sandbox sandbox) implements LayerCompiler.Compilation {
     private static final int MAX_SECONDS = 300;
     private static final int MAX_ERROR_BYTES = 1 << 20;
     private static final List<String> JVM_OPTIONS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
-
-    private final Sandbox sandbox;
-
-    SubmissionCompiler(Sandbox sandbox) {
-        this.sandbox = sandbox;
-    }
 
     /**
      * Entry point of the child process. If the sources do not compile, it prints the errors. Otherwise it prints

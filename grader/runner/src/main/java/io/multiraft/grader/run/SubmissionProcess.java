@@ -40,18 +40,12 @@ final class SubmissionProcess implements AutoCloseable {
 
     SubmissionProcess(Sandbox sandbox, String role, CompiledLayers classes, List<String> options) {
         List<String> allOptions = new ArrayList<>(List.of(
-                "-Xmx1g",
-                "-Xmn64m",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
                 "-XX:+DisableAttachMechanism",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+DisplayVMOutputToStderr",
-                "-XX:FreqInlineSize=100",
-                "-XX:InlineSmallCode=600",
-                "-Djqwik.database=",
-                Timeouts.current().jvmOption()));
-        allOptions.addAll(options);
+                "-XX:+DisplayVMOutputToStderr"));
+        allOptions.addAll(WorkerProcess.jvmOptions(options));
         List<Path> folders = classes.layers().values().stream()
                 .map(CompiledPackage::folder)
                 .map(folder -> Path.of(folder).toAbsolutePath())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.isolation.RecordedSubmission;
 import io.multiraft.grader.isolation.RepeatedIncarnation;
@@ -15,8 +16,6 @@ import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -53,10 +52,7 @@ final class SubmissionWorker {
      */
     public static void main(String[] args) throws IOException {
         SubmissionWorker worker = new SubmissionWorker();
-        PrintStream output = new PrintStream(new OutputCapture(OUTPUT), false, StandardCharsets.UTF_8);
-        System.setIn(InputStream.nullInputStream());
-        System.setOut(output);
-        System.setErr(output);
+        OutputCapture.replaceStandardStreams(OUTPUT);
         try {
             if (args[0].equals(RECORD)) {
                 worker.recordAll();
@@ -135,9 +131,9 @@ final class SubmissionWorker {
     /** Repeats one incarnation of a server and sends a digest of what it did. */
     private void repeat() throws IOException {
         byte[] input = readBytes();
-        byte[] digest = RepeatedIncarnation.repeat(RepeatedIncarnation.factories(submission), input);
-        replies.writeInt(digest.length);
-        replies.write(digest);
+        ByteString digest = RepeatedIncarnation.repeat(RepeatedIncarnation.factories(submission), input);
+        replies.writeInt(digest.size());
+        digest.writeTo(replies);
         if (requests.available() == 0) {
             replies.flush();
         }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.GradingSession;
@@ -92,31 +94,22 @@ public record TestCase(
                 .sum();
         return tests.stream()
                 .map(test -> test.hasRandomRuns() && total > 0
-                        ? test.withRuns(Math.max(1, Math.round((double) total * test.runs() / defaultTotal)))
+                        ? test.with(
+                                test.points,
+                                Math.toIntExact(Math.max(1, Math.round((double) total * test.runs / defaultTotal))))
                         : test)
                 .toList();
     }
 
-    /** The same test with another number of runs. */
-    public TestCase withRuns(long newRuns) {
+    /** The same test with other points and another number of runs. */
+    TestCase with(int points, int runs) {
         return new TestCase(
-                lab,
-                step,
-                name,
-                title,
-                className,
-                trialClass,
-                points,
-                Math.toIntExact(newRuns),
-                hasRandomRuns,
-                requiredCoverage,
-                order);
+                lab, step, name, title, className, trialClass, points, runs, hasRandomRuns, requiredCoverage, order);
     }
 
-    /** The same test with other points. */
-    TestCase withPoints(int newPoints) {
-        return new TestCase(
-                lab, step, name, title, className, trialClass, newPoints, runs, hasRandomRuns, requiredCoverage, order);
+    /** The layers that the test runs on. */
+    List<Layer> layers() {
+        return LabDescription.named(lab).layers();
     }
 
     /** Whether this test is kept from students. */

@@ -51,7 +51,7 @@ public final class TestCatalogue {
                 new PointsFile(home, all.stream().map(TestCase::name).toList());
         tests = all.stream()
                 .filter(test -> !isOmitted(home, test.lab()))
-                .map(test -> test.withPoints(points.pointsOf(test.name(), test.points())))
+                .map(test -> test.with(points.pointsOf(test.name(), test.points()), test.runs()))
                 .sorted(Comparator.comparing(TestCase::lab)
                         .thenComparing(TestCatalogue::positionOfStep)
                         .thenComparing(TestCase::step)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -51,14 +50,13 @@ final class TestPlanner {
      */
     PlannedTest plan(TestCase test) {
         ImplementationChoice choice = ImplementationChoice.all(requested.defaultImplementation());
-        List<Layer> layers = LabDescription.named(test.lab()).layers();
-        for (Layer layer : layers) {
+        for (Layer layer : test.layers()) {
             choice = choice.with(
                     layer, layer.belongsTo(test.lab()) ? requested.of(layer) : implementationOfLowerLayer(layer, test));
         }
         Optional<RunOutcome> outcomeWithoutRun = outcomeWithoutRun(test, choice);
         CompiledLayers classes =
-                outcomeWithoutRun.isPresent() ? new CompiledLayers(Map.of()) : compiler.compile(choice, layers);
+                outcomeWithoutRun.isPresent() ? new CompiledLayers(Map.of()) : compiler.compile(choice, test.layers());
         return new PlannedTest(test, choice, classes, outcomeWithoutRun);
     }
 

@@ -124,8 +124,12 @@ final class TestRunner {
     }
 
     private RunOutcome executeTraced(RunRequest.TracedRun request) {
-        try (TraceWriter trace = new TraceWriter(Files.newOutputStream(Path.of(request.traceFile())))) {
-            return executeTraced(request, trace::write, timeline -> writeTimeline(request, timeline));
+        Path file = Path.of(request.traceFile());
+        try (TraceWriter trace = new TraceWriter(Files.newOutputStream(file))) {
+            return executeTraced(
+                    request,
+                    trace::write,
+                    timeline -> TimelinePage.writeData(FailureReporter.timelineFileFor(file), timeline));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -149,10 +153,6 @@ final class TestRunner {
             }
             return outcome(request, session, result);
         });
-    }
-
-    private static void writeTimeline(RunRequest.TracedRun request, Timeline timeline) {
-        TimelinePage.writeData(FailureReporter.timelineFileFor(Path.of(request.traceFile())), timeline);
     }
 
     private RunOutcome runTest(RunRequest request, GradingSession session) {
@@ -184,7 +184,9 @@ final class TestRunner {
     }
 
     private static RunOutcome outcome(RunRequest request, GradingSession session, TestResultListener result) {
-        RunTotals totals = totals(session.metrics());
+        RunMetrics metrics = session.metrics();
+        RunTotals totals = new RunTotals(
+                metrics.runs(), metrics.events(), metrics.virtualMicros(), metrics.traceHash(), metrics.coverage());
         if (result.thrown.isPresent()) {
             return outcome(session, totals, result.thrown.get());
         }
@@ -192,11 +194,6 @@ final class TestRunner {
                 ? new RunOutcome.Passed(totals)
                 : new RunOutcome.GraderError(
                         totals, Text.of("run.no-such-test", request.test().name()));
-    }
-
-    private static RunTotals totals(RunMetrics metrics) {
-        return new RunTotals(
-                metrics.runs(), metrics.events(), metrics.virtualMicros(), metrics.traceHash(), metrics.coverage());
     }
 
     private static RunOutcome outcome(GradingSession session, RunTotals totals, Throwable reported) {
@@ -208,40 +205,29 @@ final class TestRunner {
             Text task = Text.of("run.to-do", todo.step(), todo.getMessage());
             return new RunOutcome.NotStarted(totals, task, lastRun(session, thrown));
         } else if (thrown instanceof Violation violation) {
+            List<Property> consequences = violation.alsoViolated().stream().toList();
             return new RunOutcome.FailedInRun(
                     totals,
                     violation.property(),
-                    violation.alsoViolated().stream().toList(),
+                    consequences,
                     violation.finding().facts(),
                     lastRun(session, thrown));
         } else if (thrown instanceof BudgetExceeded exceeded) {
             return new RunOutcome.FailedInRun(
                     totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session, thrown));
         } else if (thrown instanceof NodeFailure failure) {
-            return crash(
-                    session,
-                    totals,
-                    thrown,
-                    Text.of(
-                            "run.node-threw",
-                            failure.node(),
-                            CodeUnderTest.description(failure.thrown()),
-                            failure.activityText()));
-        } else if (thrown instanceof VirtualMachineError) {
-            return crash(
-                    session,
-                    totals,
-                    thrown,
-                    Text.of("run.node-error", thrown, CodeUnderTest.place(List.of(thrown.getStackTrace()))));
-        } else if (CodeUnderTest.hasThrown(List.of(thrown.getStackTrace()))) {
-            return crash(
-                    session,
-                    totals,
-                    thrown,
-                    Text.of("run.code-threw", CodeUnderTest.description(ThrowableSummary.of(thrown))));
+            Text exception = CodeUnderTest.description(failure.thrown());
+            Text facts = Text.of("run.node-threw", failure.node(), exception, failure.activityText());
+            return crash(session, totals, thrown, facts);
         }
-        return new RunOutcome.GraderError(
-                totals, Text.concat(thrown, CodeUnderTest.place(List.of(thrown.getStackTrace()))));
+        List<StackTraceElement> frames = List.of(thrown.getStackTrace());
+        if (thrown instanceof VirtualMachineError) {
+            return crash(session, totals, thrown, Text.of("run.node-error", thrown, CodeUnderTest.place(frames)));
+        } else if (CodeUnderTest.hasThrown(frames)) {
+            Text exception = CodeUnderTest.description(ThrowableSummary.of(thrown));
+            return crash(session, totals, thrown, Text.of("run.code-threw", exception));
+        }
+        return new RunOutcome.GraderError(totals, Text.concat(thrown, CodeUnderTest.place(frames)));
     }
 
     /** The proxies of an isolated submission wrap the checked exceptions that it throws. */

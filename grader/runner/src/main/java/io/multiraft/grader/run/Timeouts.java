@@ -2,8 +2,6 @@
 package io.multiraft.grader.run;
 
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /**
  * Time limits for code under test. They are generous, so that results do not depend on the speed of the machine. The
@@ -42,8 +40,6 @@ record Timeouts(long eventMillis, long blockedMillis, long requestMillis) {
 
     /** The JVM option that gives a child process the same timeouts. */
     String jvmOption() {
-        return LongStream.of(eventMillis, blockedMillis, requestMillis)
-                .mapToObj(Long::toString)
-                .collect(Collectors.joining(",", "-D" + PROPERTY + "=", ""));
+        return "-D" + PROPERTY + "=" + eventMillis + "," + blockedMillis + "," + requestMillis;
     }
 }

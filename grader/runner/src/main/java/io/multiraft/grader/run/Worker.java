@@ -11,13 +11,13 @@ import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -52,6 +52,7 @@ public final class Worker {
 
     private final PrintStream replies;
     private final String nonce;
+    private final Map<Thread, NumberedRequest> runningRequests = new ConcurrentHashMap<>();
 
     private Worker(PrintStream replies, String nonce) {
         this.replies = replies;
@@ -79,23 +80,16 @@ public final class Worker {
     public static void main(String[] args) throws IOException {
         PrintStream replies = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        PrintStream output = new PrintStream(new OutputCapture(OUTPUT), false, StandardCharsets.UTF_8);
-        System.setIn(InputStream.nullInputStream());
-        System.setOut(output);
-        System.setErr(output);
+        OutputCapture.replaceStandardStreams(OUTPUT);
         String nonce = requests.readLine();
         replies.println(nonce); // tells the parent that Java has started
         ExecutorService threads = Executors.newFixedThreadPool(Integer.parseInt(args[0]));
-        ExitReporter exitReporter =
-                new ExitReporter((request, facts) -> new Worker(replies, nonce).reply(request, crashed(facts)));
+        Worker worker = new Worker(replies, nonce);
+        Runtime.getRuntime().addShutdownHook(new Thread(worker::reportExit, "exit"));
         try {
             for (String line = requests.readLine(); line != null; line = requests.readLine()) {
                 NumberedRequest request = NumberedRequest.parse(line);
-                threads.execute(() -> {
-                    exitReporter.requestStarted(request);
-                    new Worker(replies, nonce).executeAndReply(request);
-                    exitReporter.requestFinished();
-                });
+                threads.execute(() -> worker.executeAndReply(request));
             }
         } finally {
             Runtime.getRuntime().halt(0);
@@ -112,7 +106,24 @@ public final class Worker {
     }
 
     private void executeAndReply(NumberedRequest request) {
+        runningRequests.put(Thread.currentThread(), request);
         replyOrHalt(request, () -> executeWatched(request));
+        runningRequests.remove(Thread.currentThread());
+    }
+
+    /** If the code under test has called {@code System.exit}, replies with the place of the call before the process ends. */
+    private void reportExit() {
+        runningRequests.forEach((thread, request) -> {
+            List<StackTraceElement> frames = List.of(thread.getStackTrace());
+            if (frames.stream().anyMatch(Worker::isExitCall)) {
+                reply(request, crashed(Text.of("run.system-exit", CodeUnderTest.place(frames))));
+            }
+        });
+    }
+
+    private static boolean isExitCall(StackTraceElement frame) {
+        return frame.getClassName().equals("java.lang.Runtime")
+                && frame.getMethodName().equals("exit");
     }
 
     /**
@@ -157,9 +168,6 @@ public final class Worker {
      * much.
      */
     private static RunOutcome applyFinalChecks(RunRequest request, RunOutcome outcome, TestRunner runner) {
-        if (!outcome.hasPassed()) {
-            return outcome;
-        }
         RunOutcome checked = OUTPUT.check(outcome);
         if (!checked.hasPassed()) {
             return checked;
@@ -174,12 +182,8 @@ public final class Worker {
     }
 
     private static boolean givesSameTraceTwice(TestRunner runner, RunRequest request) {
-        long firstHash = runAndHashTrace(runner, request);
-        return firstHash == runAndHashTrace(runner, request);
-    }
-
-    private static long runAndHashTrace(TestRunner runner, RunRequest request) {
-        return runner.execute(request).totals().traceHash();
+        long firstHash = runner.execute(request).totals().traceHash();
+        return firstHash == runner.execute(request).totals().traceHash();
     }
 
     private static Implementations implementationsFor(RunRequest request) {

@@ -102,13 +102,12 @@ public final class WorkerPool implements Workers {
 
     private synchronized WorkerProcess sharedProcess() {
         if (sharedProcess == null || !sharedProcess.isAlive()) {
-            sharedProcess = new WorkerProcess(threads, sharedOptions());
+            sharedProcess = new WorkerProcess(
+                    threads,
+                    Stream.concat(options.stream(), Stream.of(EXIT_ON_OUT_OF_MEMORY))
+                            .toList());
         }
         return sharedProcess;
-    }
-
-    private List<String> sharedOptions() {
-        return Stream.concat(options.stream(), Stream.of(EXIT_ON_OUT_OF_MEMORY)).toList();
     }
 
     private RunOutcome executeInOwnProcess(RunRequest request) {

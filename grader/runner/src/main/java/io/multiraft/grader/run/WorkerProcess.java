@@ -41,8 +41,10 @@ final class WorkerProcess implements AutoCloseable {
         byte[] secret = new byte[16];
         new SecureRandom().nextBytes(secret);
         nonce = HexFormat.of().formatHex(secret);
+        List<String> command = JavaCommand.of(jvmOptions(options), Worker.class.getName());
+        command.add(Integer.toString(threads));
         try {
-            process = new ProcessBuilder(command(threads, options))
+            process = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
@@ -55,20 +57,18 @@ final class WorkerProcess implements AutoCloseable {
         reader.start();
     }
 
-    private static List<String> command(int threads, List<String> options) {
-        List<String> allOptions = new ArrayList<>(List.of(
+    /** The JVM options of each process that runs tests, followed by {@code more}. */
+    static List<String> jvmOptions(List<String> more) {
+        List<String> options = new ArrayList<>(List.of(
                 "-Xmx1g",
                 "-Xmn64m",
-
                 // a grading is short: with the usual inlining, the JIT compiler would take half of its time
                 "-XX:FreqInlineSize=100",
                 "-XX:InlineSmallCode=600",
                 "-Djqwik.database=",
                 Timeouts.current().jvmOption()));
-        allOptions.addAll(options);
-        List<String> command = JavaCommand.of(allOptions, Worker.class.getName());
-        command.add(Integer.toString(threads));
-        return command;
+        options.addAll(more);
+        return options;
     }
 
     /** Executes a request in the process; empty if the process ends before it replies. */

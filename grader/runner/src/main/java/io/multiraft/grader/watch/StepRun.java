@@ -16,6 +16,7 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 
 /** Runs the tests of a step one after the other, on a thread of its own, until they have ended or are cancelled. */
 final class StepRun {
@@ -28,34 +29,22 @@ final class StepRun {
     /** A test with more runs than this is long: even after it is cancelled, it may keep its worker process busy. */
     private static final int MAX_RUNS_OF_SHORT_TEST = 10;
 
-    /** Receives the results, on other threads. */
-    interface Listener {
-        /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
-        void failed(TestCase test, Finding finding);
-
-        /** {@code test} is finished. */
-        void finished(GradeReport.Test test);
-
-        /** All tests are finished. */
-        void ended();
-
-        /** The tests have stopped before the end, usually because the code does not compile. */
-        void stopped(String reason);
-    }
-
     private final Path home;
     private final List<TestCase> tests;
     private final WorkersWithSpare workers;
-    private final Listener listener;
+    private final WatchScreen screen;
+    private final Executor screenThread;
     private Grading grading;
     private volatile boolean cancelled;
     private boolean isLongTestRunning;
 
-    StepRun(Path home, List<TestCase> tests, WorkersWithSpare workers, Listener listener) {
+    /** The results go to {@code screen}, which only {@code screenThread} may change. */
+    StepRun(Path home, List<TestCase> tests, WorkersWithSpare workers, WatchScreen screen, Executor screenThread) {
         this.home = home;
         this.tests = tests;
         this.workers = workers;
-        this.listener = listener;
+        this.screen = screen;
+        this.screenThread = screenThread;
     }
 
     void start() {
@@ -67,13 +56,13 @@ final class StepRun {
     private void run() {
         try {
             runTests();
-            listener.ended();
+            screenThread.execute(screen::ended);
         } catch (CancellationException e) {
             // nobody needs the results any more
         } catch (ImplementationException e) {
-            listener.stopped(e.getMessage());
+            screenThread.execute(() -> screen.stopped(e.getMessage()));
         } catch (RuntimeException e) {
-            listener.stopped(Text.format("watch.grader-error", e));
+            screenThread.execute(() -> screen.stopped(Text.format("watch.grader-error", e)));
         }
     }
 
@@ -93,7 +82,7 @@ final class StepRun {
                 progress.recordFailure(report, OWN_CODE); // the first failure is the one to fix first
             }
             hasFailed |= result.status() == GradeReport.Status.FAILED;
-            listener.finished(result);
+            screenThread.execute(() -> screen.finished(result));
         }
     }
 
@@ -130,7 +119,7 @@ final class StepRun {
 
             @Override
             public void failed(TestCase failed, Finding finding) {
-                listener.failed(failed, finding);
+                screenThread.execute(() -> screen.failed(failed, finding));
             }
         });
         begin(next, test);

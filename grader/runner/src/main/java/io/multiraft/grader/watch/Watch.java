@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
-import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.progress.ProgressFile;
-import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.UncheckedIOException;
@@ -117,29 +115,8 @@ public final class Watch {
             order.remove(test);
             order.add(0, test);
         });
-        WatchScreen newScreen = new WatchScreen(home, step, tests, failedBefore);
-        screen = newScreen;
-        run = new StepRun(home, order, workers, new StepRun.Listener() {
-            @Override
-            public void failed(TestCase test, Finding finding) {
-                events.add(() -> newScreen.failed(test, finding));
-            }
-
-            @Override
-            public void finished(GradeReport.Test test) {
-                events.add(() -> newScreen.finished(test));
-            }
-
-            @Override
-            public void ended() {
-                events.add(newScreen::ended);
-            }
-
-            @Override
-            public void stopped(String reason) {
-                events.add(() -> newScreen.stopped(reason));
-            }
-        });
+        screen = new WatchScreen(home, step, tests, failedBefore);
+        run = new StepRun(home, order, workers, screen, events::add);
         run.start();
     }
 

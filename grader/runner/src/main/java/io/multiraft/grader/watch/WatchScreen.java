@@ -9,6 +9,7 @@ import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
@@ -34,14 +35,8 @@ final class WatchScreen {
     /** Number of events of a model-based test that fit on the screen; the HTML page shows all events. */
     private static final int MAX_EVENTS = 8;
 
-    /** The failure that is shown: the first one that was found. */
-    private record Failure(
-            String test,
-            String title,
-            Finding finding,
-            List<String> events,
-            Optional<String> layer,
-            Optional<Path> page) {}
+    /** The failure that is shown: the first one that was found. Its layer and page are null as long as they are unknown. */
+    private record Failure(String test, String title, Finding finding, List<String> events, String layer, Path page) {}
 
     private final Path home;
     private final LabStep step;
@@ -66,10 +61,10 @@ final class WatchScreen {
         this.failedBefore = failedBefore;
     }
 
+    /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
         if (failure.isEmpty()) {
-            failure = Optional.of(
-                    new Failure(test.name(), test.title(), finding, List.of(), Optional.empty(), Optional.empty()));
+            failure = Optional.of(new Failure(test.name(), test.title(), finding, List.of(), null, null));
             shownHintLevels = 1;
         }
     }
@@ -85,8 +80,10 @@ final class WatchScreen {
                     test.title(),
                     test.failure().finding(),
                     test.failure().schedule() == null ? test.failure().story() : List.of(),
-                    Optional.ofNullable(test.failure().layer()),
-                    Optional.ofNullable(test.failure().picture()).map(home::resolve)));
+                    test.failure().layer(),
+                    test.failure().picture() == null
+                            ? null
+                            : home.resolve(test.failure().picture())));
         }
     }
 
@@ -94,6 +91,7 @@ final class WatchScreen {
         ended = true;
     }
 
+    /** The tests have stopped before the end, usually because the code does not compile. */
     void stopped(String reason) {
         stopReason = Optional.of(reason);
         ended = true;
@@ -109,7 +107,7 @@ final class WatchScreen {
 
     /** The HTML page about the failure that the screen shows; empty while the failure is being analysed. */
     Optional<Path> page() {
-        return failure.flatMap(Failure::page);
+        return failure.map(Failure::page);
     }
 
     /**
@@ -185,12 +183,13 @@ final class WatchScreen {
     }
 
     private void printState(PrintWriter out, int width) {
+        Paragraphs paragraphs = new Paragraphs(out, width);
         Optional<GradeReport.Test> withoutResult = results.values().stream()
                 .filter(test -> test.status() != Status.PASSED && test.status() != Status.FAILED)
                 .findFirst();
         failedBefore
                 .filter(this::hasPassed)
-                .ifPresent(test -> TextReport.printParagraph(out, width, Text.format("watch.fixed"), test.title()));
+                .ifPresent(test -> paragraphs.print(Text.format("watch.fixed"), test.title()));
         if (stopReason.isPresent()) {
             out.println("  " + Text.format("watch.cannot-test"));
             List<String> message = stopReason.get().lines().toList();
@@ -206,9 +205,9 @@ final class WatchScreen {
                 out.println("... " + message.get(last)); // the number of errors
             }
         } else if (failure.isPresent()) {
-            printFailure(out, width, failure.get());
+            printFailure(paragraphs, failure.get());
         } else if (withoutResult.isPresent()) {
-            printTask(out, width, withoutResult.get());
+            printTask(paragraphs, withoutResult.get());
         } else if (isStepComplete()) {
             out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
         } else {
@@ -219,31 +218,19 @@ final class WatchScreen {
         }
     }
 
-    private void printFailure(PrintWriter out, int width, Failure shown) {
+    private void printFailure(Paragraphs paragraphs, Failure shown) {
         Finding finding = shown.finding();
-        TextReport.printParagraph(out, width, Text.format("watch.failed"), shown.title());
-        TextReport.printParagraph(
-                out, width, Text.format("report.label-details"), GradeReport.Failure.singleLine(finding.facts()));
+        paragraphs.print(Text.format("watch.failed"), shown.title());
+        paragraphs.print(Text.format("report.label-details"), GradeReport.Failure.singleLine(finding.facts()));
         List<String> events = shown.events();
-        TextReport.printParagraphs(
-                out,
-                width,
+        paragraphs.printAll(
                 Text.format("report.label-events"),
                 events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size()));
         if (hasEarlierLab()) { // the bug may be in an earlier lab
-            shown.layer()
-                    .ifPresent(
-                            layer -> TextReport.printParagraph(out, width, Text.format("report.label-layer"), layer));
+            paragraphs.print(Text.format("report.label-layer"), shown.layer());
         }
         if (finding.property() != null) {
-            TextReport.printParagraph(
-                    out,
-                    width,
-                    Text.format("report.label-violated"),
-                    Text.format(
-                            "report.property",
-                            finding.property(),
-                            finding.property().meaning()));
+            paragraphs.printViolated(finding.property());
             HintText hint = HintText.forFailure(
                     home, Hints.forFinding(finding, step.name(), shown.test()), shown.title(), finding.property());
             finding.facts().arguments().stream()
@@ -252,55 +239,41 @@ final class WatchScreen {
                             SourceMethods.locateFrame(home, frame.value().toString()).stream())
                     .findFirst()
                     .ifPresentOrElse(
-                            place -> TextReport.printParagraph(out, width, Text.format("report.label-source"), place),
-                            () -> hint.place()
-                                    .ifPresent(place -> TextReport.printParagraph(
-                                            out, width, Text.format("watch.look-at"), place)));
-            printHint(out, width, hint);
+                            place -> paragraphs.print(Text.format("report.label-source"), place),
+                            () -> paragraphs.print(
+                                    Text.format("watch.look-at"), hint.place().orElse(null)));
+            printHint(paragraphs, hint);
         }
-        TextReport.printParagraph(
-                out,
-                width,
+        paragraphs.print(
                 Text.format("report.label-page"),
-                shown.page().map(page -> home.relativize(page).toString()).orElse(Text.format("watch.being-written")));
+                page().map(page -> home.relativize(page).toString()).orElse(Text.format("watch.being-written")));
     }
 
     /**
      * Says why {@code test} has no result. Its message is usually that of a {@code TodoException}, which says what to
      * write next.
      */
-    private void printTask(PrintWriter out, int width, GradeReport.Test test) {
+    private void printTask(Paragraphs paragraphs, GradeReport.Test test) {
         String task = test.failure().message();
-        TextReport.printParagraph(
-                out,
-                width,
+        paragraphs.print(
                 test.status() == Status.NOT_STARTED ? Text.format("watch.to-do") : Text.format("watch.no-result"),
                 task);
         SourceMethods.unwrittenMethods(home).stream()
                 .filter(method -> task.equals(method.step() + ": " + method.instruction()))
                 .findFirst()
-                .ifPresent(method -> TextReport.printParagraph(
-                        out,
-                        width,
-                        Text.format("report.label-source"),
-                        home.relativize(method.file()) + ":" + method.line()));
-        TextReport.printParagraph(out, width, Text.format("report.label-handout"), step.handout());
-        printHint(out, width, HintText.forStep(home, step.name()));
+                .ifPresent(method -> paragraphs.print(
+                        Text.format("report.label-source"), home.relativize(method.file()) + ":" + method.line()));
+        paragraphs.print(Text.format("report.label-handout"), step.handout());
+        printHint(paragraphs, HintText.forStep(home, step.name()));
     }
 
-    private void printHint(PrintWriter out, int width, HintText hint) {
+    private void printHint(Paragraphs paragraphs, HintText hint) {
         shownHintLevels = Math.min(shownHintLevels, hint.levels().size());
-        String label = Text.format("report.label-hint");
-        for (String level : hint.levels().subList(0, shownHintLevels)) {
-            TextReport.printParagraph(out, width, label, level);
-            label = "";
-        }
+        paragraphs.printAll(Text.format("report.label-hint"), hint.levels().subList(0, shownHintLevels));
     }
 
     private String progress() {
-        long passed = results.values().stream()
-                .filter(test -> test.status() == Status.PASSED)
-                .count();
+        long passed = tests.stream().filter(this::hasPassed).count();
         int filled = BAR_WIDTH * results.size() / tests.size();
         return "[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] "
                 + (ended

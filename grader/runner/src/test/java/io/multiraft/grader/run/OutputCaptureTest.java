@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,7 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class OutputCaptureTest {
-    private final PrintStream out = new PrintStream(new OutputCapture(), false, StandardCharsets.UTF_8);
+    private final PrintStream out =
+            new PrintStream(new OutputCapture(OutputStream.nullOutputStream()), false, StandardCharsets.UTF_8);
     private final List<String> lines = new ArrayList<>();
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +33,8 @@ class GradeTableTest {
         Files.writeString(folder.resolve(lab).resolve("class.json"), "{\"submissions\": [" + names + "]}");
     }
 
-    private void writeResult(String lab, String name, int score) throws IOException {
-        Path file = folder.resolve(lab).resolve("results").resolve(name + ".json");
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, """
+    private void writeResult(String lab, String name, int score) {
+        FileAccess.write(folder.resolve(lab + "/results/" + name + ".json"), """
                 {"lab": "%s", "submission": "%s", "status": "graded", "score": %d, "max": 100, "earlier": []}
                 """.formatted(lab, name, score));
     }

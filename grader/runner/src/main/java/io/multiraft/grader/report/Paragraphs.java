@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.report;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.text.Text;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Prints paragraphs with a label at their left, wrapped to {@code width} columns. */
+public record Paragraphs(PrintWriter out, int width) {
+    private static final int LABEL_WIDTH = 12;
+
+    /** Prints a paragraph; nothing if {@code text} is null. */
+    public void print(String label, String text) {
+        if (text != null) {
+            String indent = String.format("  %-" + (LABEL_WIDTH - 2) + "s", label);
+            for (String line : wrapped(text, width - LABEL_WIDTH)) {
+                out.println(indent + line);
+                indent = " ".repeat(LABEL_WIDTH);
+            }
+        }
+    }
+
+    /** Prints a paragraph for each of the {@code texts}. Only the first one has the label. */
+    public void printAll(String label, List<String> texts) {
+        for (int i = 0; i < texts.size(); i++) {
+            print(i == 0 ? label : "", texts.get(i));
+        }
+    }
+
+    /** Names a violated property and says what it means. */
+    public void printViolated(Property property) {
+        print(Text.format("report.label-violated"), Text.format("report.property", property, property.meaning()));
+    }
+
+    private static List<String> wrapped(String text, int width) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder();
+        for (String word : text.split(" ", -1)) {
+            if (line.length() > 0 && line.length() + 1 + word.length() > width) {
+                lines.add(line.toString());
+                line.setLength(0);
+            }
+            line.append(line.length() == 0 ? "" : " ").append(word);
+        }
+        lines.add(line.toString());
+        return lines;
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.config.ConfigFactory;
+import io.multiraft.config.Rebalancer;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.service.Application;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Tests, requests, code and results for the tests of the runner. */
+public final class RunFixture {
+    /** All graded tests. */
+    public static final TestCatalogue CATALOGUE = new TestCatalogue();
+
+    private RunFixture() {}
+
+    static TestCase test(String name) {
+        return CATALOGUE.select(List.of(name)).get(0);
+    }
+
+    static RunRequest request(TestMethod test, CompiledLayers classes) {
+        return new RunRequest.Runs(test, classes, List.of(1L));
+    }
+
+    /** A config server that has nothing but a rebalancer. */
+    static Implementations withRebalancer(Supplier<Rebalancer> rebalancer) {
+        return new Implementations(type -> new ConfigFactory() {
+            @Override
+            public Rebalancer rebalancer() {
+                return rebalancer.get();
+            }
+
+            @Override
+            public Application<ConfigCommand> create(int nBuckets) {
+                throw new UnsupportedOperationException();
+            }
+        });
+    }
+
+    /** The result of one run of {@code test}. */
+    public static GradeReport.Test result(TestCase test, Status status, GradeReport.Failure failure) {
+        long earned = status == Status.PASSED ? test.points() : 0;
+        return new GradeReport.Test(
+                test.name(),
+                test.title(),
+                test.points(),
+                earned,
+                status,
+                1,
+                1,
+                1,
+                42,
+                Map.of(),
+                "",
+                failure,
+                test.step(),
+                test.kind());
+    }
+}
