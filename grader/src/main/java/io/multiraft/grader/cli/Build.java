@@ -6,16 +6,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
+import picocli.CommandLine.IVersionProvider;
 
 /** The version of the labs, and the commit from which this program was built. */
-public final class Build {
+final class Build implements IVersionProvider {
     /** Maven writes this resource. */
     private static final String FILE = "build.properties";
 
-    private Build() {}
+    @Override
+    public String[] getVersion() {
+        return new String[] {Text.format("cli.version", describe(), System.getProperty("java.version"))};
+    }
 
     /** For example {@code 1.1.0 (commit 15bfc1c8)}. The commit is unknown if the sources were not a Git repository. */
-    public static String describe() {
+    private static String describe() {
         Properties build = new Properties();
         try (InputStream file = Build.class.getResourceAsStream(FILE)) {
             if (file != null) {

@@ -7,29 +7,23 @@ import io.multiraft.grader.check.history.RecordedHistories;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.HistoryTimeline;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Checks recorded client histories for linearizability and compares the results with known verdicts. */
-@Command(name = "check", mixinStandardHelpOptions = true, sortOptions = false)
-final class CheckCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "check")
+final class CheckCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
@@ -55,22 +49,21 @@ final class CheckCommand implements Callable<Integer> {
         List<Case> cases = read();
         DiagramWriter diagrams = new DiagramWriter();
         diagrams.createFolder();
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(row((Object[]) Text.format("cli.check-columns").split(",", -1)));
+        printLine(row((Object[]) Text.format("cli.check-columns").split(",", -1)));
         long startNanos = System.nanoTime();
         List<String> different = new ArrayList<>();
         for (Case testCase : cases) {
-            if (!check(testCase, diagrams)) {
+            if (!check(testCase.expected(), testCase.history(), diagrams)) {
                 different.add(testCase.expected().file());
             }
         }
-        out.println(Text.format(
+        printLine(Text.format(
                 "cli.expected-verdicts",
                 cases.size() - different.size(),
                 cases.size(),
                 String.format(Locale.ROOT, "%.1f", (System.nanoTime() - startNanos) / 1e9)));
         if (!different.isEmpty()) {
-            out.println(Text.format("cli.different-verdicts", String.join(", ", different)));
+            printLine(Text.format("cli.different-verdicts", String.join(", ", different)));
         }
         diagrams.report();
         return different.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
@@ -91,45 +84,32 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     /** Checks one history and prints its row. Returns whether the result is as expected. */
-    private boolean check(Case testCase, DiagramWriter diagrams) {
-        RecordedHistories.ExpectedVerdict expected = testCase.expected();
-        CheckedHistory<?, ?, ?> checked =
-                CheckedHistory.of(testCase.history(), maxSteps, pruned ? Pruning.FULL : Pruning.NONE);
-        String actualVerdict = RecordedHistories.nameOf(checked.verdict());
-        int operations = testCase.history().operations().size();
+    private <S, I, O> boolean check(
+            RecordedHistories.ExpectedVerdict expected, RecordedHistory<S, I, O> history, DiagramWriter diagrams) {
+        Verdict<I, O> verdict = history.check(maxSteps, pruned ? Pruning.FULL : Pruning.NONE);
+        String actualVerdict = RecordedHistories.nameOf(verdict);
+        int operations = history.operations().size();
         boolean same = actualVerdict.equals(expected.verdict()) && operations == expected.operations();
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(row(
+        printLine(row(
                 expected.file(),
                 expected.model(),
                 String.valueOf(operations),
                 expected.verdict(),
                 actualVerdict,
-                String.valueOf(checked.verdict().steps()),
+                String.valueOf(verdict.steps()),
                 String.valueOf(expected.steps()),
                 same
                         ? ""
                         : operations == expected.operations()
                                 ? Text.format("cli.verdict-differs")
                                 : Text.format("cli.wrong-number-of-operations")));
-        if (checked.verdict() instanceof Verdict.NotLinearizable<?, ?> violation) {
+        if (verdict instanceof Verdict.NotLinearizable<?, ?> violation) {
             if (explain) {
-                out.println("    " + violation.explanation(testCase.history().timeFormat()));
+                printLine("    " + violation.explanation(history.timeFormat()));
             }
-            diagrams.write(expected.file(), checked);
+            diagrams.write(expected.file(), history, verdict);
         }
         return same;
-    }
-
-    /** A history and its verdict. */
-    private record CheckedHistory<S, I, O>(RecordedHistory<S, I, O> history, Verdict<I, O> verdict) {
-        static <S, I, O> CheckedHistory<S, I, O> of(RecordedHistory<S, I, O> history, long maxSteps, Pruning pruning) {
-            return new CheckedHistory<>(history, history.check(maxSteps, pruning));
-        }
-
-        void writePage(Path page, String title) {
-            HistoryTimeline.writePage(page, title, ExplainedHistory.of(history, verdict));
-        }
     }
 
     /** Writes the diagrams that {@code --html} requests. */
@@ -150,7 +130,7 @@ final class CheckCommand implements Callable<Integer> {
             }
         }
 
-        void write(String file, CheckedHistory<?, ?, ?> checked) {
+        <S, I, O> void write(String file, RecordedHistory<S, I, O> history, Verdict<I, O> verdict) {
             if (html == null) {
                 return;
             } else if (isOneFile() && written > 0) {
@@ -159,7 +139,7 @@ final class CheckCommand implements Callable<Integer> {
             }
             Path page = isOneFile() ? html : html.resolve(file.replaceAll("[^A-Za-z0-9._-]+", "-") + ".html");
             try {
-                checked.writePage(page, file);
+                HistoryTimeline.writePage(page, file, ExplainedHistory.of(history, verdict));
             } catch (UncheckedIOException e) {
                 throw new IllegalArgumentException(Text.format("cli.cannot-write", page, e.getCause()), e);
             }
@@ -174,13 +154,12 @@ final class CheckCommand implements Callable<Integer> {
             if (html == null) {
                 return;
             }
-            PrintWriter out = spec.commandLine().getOut();
             if (written == 0) {
-                out.println(Text.format("cli.no-violations"));
+                printLine(Text.format("cli.no-violations"));
             } else if (skipped > 0) {
-                out.println(Text.format("cli.wrote-first-diagram", html, written + skipped));
+                printLine(Text.format("cli.wrote-first-diagram", html, written + skipped));
             } else {
-                out.println(Text.format("cli.wrote-diagrams", written, html));
+                printLine(Text.format("cli.wrote-diagrams", written, html));
             }
         }
     }

@@ -3,25 +3,20 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.publish.RepositoryCheck;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Creates, updates and checks the repository in which students work. */
 @Command(
         name = "course",
         mixinStandardHelpOptions = true,
         subcommands = {CourseNewCommand.class, CourseUpdateCommand.class})
-final class CourseCommand {
-    @Spec
-    private CommandSpec spec;
-
+final class CourseCommand extends CommandOutput {
     @Command(name = "check", mixinStandardHelpOptions = true)
     int check(@Parameters(paramLabel = "DIR", descriptionKey = "DIR") Path folder) {
         if (!Files.isDirectory(folder)) {
@@ -29,17 +24,16 @@ final class CourseCommand {
         }
         RepositoryCheck check = new RepositoryCheck(LabHome.path());
         List<String> problems = check.problemsOf(folder);
-        PrintWriter out = spec.commandLine().getOut();
-        problems.forEach(out::println);
-        out.println(
+        problems.forEach(this::printLine);
+        printLine(
                 problems.isEmpty()
                         ? "no problems: " + folder
                                 + " contains no code of the reference, and the given code is unchanged"
                         : problems.size() + (problems.size() == 1 ? " problem" : " problems")
                                 + ": do not publish this repository");
         check.publishedReferencesIn(folder)
-                .forEach(jar -> out.println(
-                        "note: " + jar + " is finished code; publish it only after the deadline of its lab"));
+                .forEach(jar ->
+                        printLine("note: " + jar + " is finished code; publish it only after the deadline of its lab"));
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

@@ -1,33 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.PublishedReference;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.skeleton.Skeleton;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Creates a repository for students, and beside it the jars with the reference of each lab. */
-@Command(name = "new", mixinStandardHelpOptions = true, sortOptions = false)
-final class CourseNewCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "new")
+final class CourseNewCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
@@ -42,15 +35,17 @@ final class CourseNewCommand implements Callable<Integer> {
         Stream.of(repository, references).filter(Files::exists).findFirst().ifPresent(existing -> {
             throw new IllegalArgumentException(existing + " already exists; choose another folder, or delete it first");
         });
-        PrintWriter out = spec.commandLine().getOut();
         StudentRepository content = new StudentRepository(LabHome.path(), labs);
         content.write(repository);
         RepositoryUpdate.notePublished(content, repository);
-        out.println("wrote the repository for your students to " + folder);
-        writeReferences(references, labs);
-        out.println("wrote the finished labs to " + folder.resolveSibling(references.getFileName())
+        printLine("wrote the repository for your students to " + folder);
+        for (String lab : labs) {
+            FileAccess.write(
+                    references.resolve(ReferenceJar.fileName(lab)), PublishedReference.jar(LabHome.path(), lab));
+        }
+        printLine("wrote the finished labs to " + folder.resolveSibling(references.getFileName())
                 + "; publish each file after the deadline of its lab");
-        out.println("next command: ./lab course check " + folder);
+        printLine("next command: ./lab course check " + folder);
         return ExitCode.OK;
     }
 
@@ -71,17 +66,5 @@ final class CourseNewCommand implements Callable<Integer> {
                             + " the earlier ones: for example 1-" + all.size() + ", not " + range);
         }
         return all.subList(0, all.indexOf(last) + 1);
-    }
-
-    private static void writeReferences(Path references, List<String> labs) {
-        try {
-            Files.createDirectory(references);
-            for (String lab : labs) {
-                Files.write(
-                        references.resolve(ReferenceJar.fileName(lab)), PublishedReference.jar(LabHome.path(), lab));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -5,30 +5,23 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.PublishedReference;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.skeleton.Skeleton;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Brings a repository for students up to date. */
-@Command(name = "update", mixinStandardHelpOptions = true, sortOptions = false)
-final class CourseUpdateCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "update")
+final class CourseUpdateCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
@@ -55,8 +48,7 @@ final class CourseUpdateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
         }
-        PrintWriter out = spec.commandLine().getOut();
-        RepositoryUpdate.apply(new StudentRepository(home, labs), repository).forEach(out::println);
+        RepositoryUpdate.apply(new StudentRepository(home, labs), repository).forEach(this::printLine);
         Path unpublished = repository.resolveSibling(repository.getFileName() + "-reference");
         for (String lab : labs) {
             Path jar = repository.resolve(ReferenceJar.FOLDER).resolve(ReferenceJar.fileName(lab));
@@ -66,7 +58,7 @@ final class CourseUpdateCommand implements Callable<Integer> {
                             .filter(file -> Files.exists(file.equals(jar) ? jar : unpublished))
                             .toList());
         }
-        out.println("next command: ./lab course check " + folder);
+        printLine("next command: ./lab course check " + folder);
         return ExitCode.OK;
     }
 
@@ -76,9 +68,8 @@ final class CourseUpdateCommand implements Callable<Integer> {
             byte[] content = PublishedReference.jar(LabHome.path(), lab);
             for (Path jar : jars) {
                 if (!Files.exists(jar) || !Arrays.equals(content, FileAccess.readBytes(jar))) {
-                    FileAccess.writeAll(
-                            jar.getParent(), Map.of(jar.getFileName().toString(), content));
-                    spec.commandLine().getOut().println("updated " + jar);
+                    FileAccess.write(jar, content);
+                    printLine("updated " + jar);
                 }
             }
         }

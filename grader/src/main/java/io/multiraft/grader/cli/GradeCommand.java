@@ -5,6 +5,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
@@ -18,21 +19,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs graded tests and reports the points. */
-@Command(name = "grade", mixinStandardHelpOptions = true, sortOptions = false)
-final class GradeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "grade")
+final class GradeCommand extends Subcommand {
     @Parameters(paramLabel = "TARGET", descriptionKey = "TARGET", defaultValue = "all")
     private List<String> targets;
 
@@ -70,10 +65,10 @@ final class GradeCommand implements Callable<Integer> {
         }
         List<TestCase> tests = new TestCatalogue().select(targets);
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
+        ProgressLine progress = new ProgressLine(err());
         long startNanos = System.nanoTime();
         Duration timeLimit = isolation.timeLimit();
-        Optional<Sandbox> sandbox = isolation.sandbox(spec.commandLine().getErr());
+        Optional<Sandbox> sandbox = isolation.sandbox(err());
         Grading grading = new Grading(
                 LabHome.path(),
                 layers.choice(),
@@ -87,7 +82,7 @@ final class GradeCommand implements Callable<Integer> {
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
         if (report.isEmpty()) {
-            spec.commandLine().getErr().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
+            err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.FAILURE;
         }
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
@@ -99,7 +94,7 @@ final class GradeCommand implements Callable<Integer> {
 
     /** Prints and stores {@code report}. Returns the exit code. */
     private int publish(GradeReport report, double seconds, ProgressFile savedProgress) {
-        new TextReport(spec.commandLine().getOut(), LabHome.path(), coverage).print(report, seconds);
+        new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
 
         // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
         if (schedules == null) {

@@ -26,7 +26,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -139,7 +138,7 @@ public final class Lab implements Callable<Integer> {
 
     /** Lets {@code command} and its subcommands print the version. */
     private static void addVersion(CommandLine command) {
-        command.getCommandSpec().versionProvider(new Version());
+        command.getCommandSpec().versionProvider(new Build());
         command.getSubcommands().values().forEach(Lab::addVersion);
     }
 
@@ -215,12 +214,5 @@ public final class Lab implements Callable<Integer> {
     public Integer call() {
         spec.commandLine().usage(spec.commandLine().getOut());
         return ExitCode.CANNOT_START;
-    }
-
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {Text.format("cli.version", Build.describe(), System.getProperty("java.version"))};
-        }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.base.Joiner;
+import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -15,27 +17,23 @@ import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
-import java.io.PrintWriter;
+import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Tests the grader itself with mutants, which must fail, and with correct variants, which must pass. */
-@Command(name = "mutants", mixinStandardHelpOptions = true, sortOptions = false)
-final class MutantsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
+@Command(name = "mutants")
+final class MutantsCommand extends Subcommand {
+    private static final Joiner OR = Joiner.on(" or ");
 
     @Parameters(paramLabel = "TARGET", descriptionKey = "TARGET", defaultValue = "all")
     private List<String> targets;
@@ -72,8 +70,7 @@ final class MutantsCommand implements Callable<Integer> {
         if (hints && variants) {
             throw new IllegalArgumentException("variants get no hints: use only one of --hints and --variants");
         }
-        List<PatchRepository.Entry> entries =
-                new PatchRepository(folder == null ? defaultFolder() : folder).select(targets);
+        List<PatchRepository.Entry> entries = new PatchRepository(patchFolder()).select(targets);
         if (list) {
             return listPatches(entries);
         }
@@ -87,8 +84,10 @@ final class MutantsCommand implements Callable<Integer> {
         }
     }
 
-    private Path defaultFolder() {
-        return LabHome.path().resolve("grader/src/test").resolve(variants ? "variants" : "mutants");
+    private Path patchFolder() {
+        return folder != null
+                ? folder
+                : LabHome.path().resolve("grader/src/test").resolve(variants ? "variants" : "mutants");
     }
 
     // ---- list -----------------------------------------------------------------------------------------------------
@@ -112,7 +111,7 @@ final class MutantsCommand implements Callable<Integer> {
 
     private void printDescription(PatchRepository.Entry entry, PatchFile patch) {
         String id = entry.lab() + "/" + entry.id();
-        printLine(String.format("%-50s %-2s  %s", id, patch.step(), joinWithOr(patch.expected()))
+        printLine(String.format("%-50s %-2s  %s", id, patch.step(), OR.join(patch.expected()))
                 .stripTrailing());
         printLine("    " + patch.description());
     }
@@ -121,10 +120,8 @@ final class MutantsCommand implements Callable<Integer> {
 
     private int evaluateMutants(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
-        MutantReport report = MutantReport.of(
-                runner.evaluateAll(entries, entry -> MutantEvaluation.evaluate(runner, entry), this::print));
-        write(report);
-        printSummary(startNanos, "killed " + report.killed() + "/" + report.total());
+        MutantReport report = MutantReport.of(runner.evaluateAll(entries, MutantEvaluation::evaluate, this::print));
+        finish(report, startNanos, "killed " + report.killed() + "/" + report.total());
         if (report.has(MutantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
         }
@@ -135,9 +132,9 @@ final class MutantsCommand implements Callable<Integer> {
         String details = switch (mutant.status()) {
             case KILLED ->
                 mutant.property() + " in " + mutant.tests().get(mutant.tests().size() - 1);
-            case SURVIVED -> "expected " + joinWithOr(mutant.expected());
+            case SURVIVED -> "expected " + OR.join(mutant.expected());
             case WRONG_PROPERTY ->
-                "expected " + joinWithOr(mutant.expected()) + ", but violated "
+                "expected " + OR.join(mutant.expected()) + ", but violated "
                         + mutant.failures().stream()
                                 .map(failure -> failure.property() + " in " + failure.test())
                                 .collect(Collectors.joining(", "));
@@ -148,10 +145,10 @@ final class MutantsCommand implements Callable<Integer> {
 
     private int evaluateHints(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
-        HintEvaluation.Report report = new HintEvaluation.Report(
-                runner.evaluateAll(entries, entry -> HintEvaluation.evaluate(runner, entry), this::print));
-        write(report);
-        printSummary(
+        HintEvaluation.Report report =
+                new HintEvaluation.Report(runner.evaluateAll(entries, HintEvaluation::evaluate, this::print));
+        finish(
+                report,
                 startNanos,
                 Stream.of(HintEvaluation.Fit.values())
                         .map(fit -> fit + " " + report.count(fit))
@@ -170,10 +167,8 @@ final class MutantsCommand implements Callable<Integer> {
 
     private int evaluateVariants(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
-        VariantReport report = VariantReport.of(
-                runner.evaluateAll(entries, entry -> VariantEvaluation.evaluate(runner, entry), this::print));
-        write(report);
-        printSummary(startNanos, "clean " + report.clean() + "/" + report.total());
+        VariantReport report = VariantReport.of(runner.evaluateAll(entries, VariantEvaluation::evaluate, this::print));
+        finish(report, startNanos, "clean " + report.clean() + "/" + report.total());
         if (report.has(VariantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
         }
@@ -184,8 +179,7 @@ final class MutantsCommand implements Callable<Integer> {
         String details = switch (variant.status()) {
             case CLEAN -> "passed all tests";
             case FALSE_ALARM ->
-                "correct, but failed " + variant.falseAlarms().size()
-                        + (variant.falseAlarms().size() == 1 ? " test" : " tests");
+                "correct, but failed " + Quantity.of(variant.falseAlarms().size(), "test");
             case BAD_PATCH -> pathOfPatch(variant.lab(), variant.id()) + " " + variant.reason();
         };
         print(variant.status(), variant.lab(), variant.id(), variant.schedules(), variant.seconds(), details);
@@ -202,30 +196,16 @@ final class MutantsCommand implements Callable<Integer> {
                 Locale.ROOT, "%-14s %-44s %5d runs %6.1f s  %s", status, lab + "/" + id, schedules, seconds, details));
     }
 
-    private void printSummary(long startNanos, String summary) {
+    private void finish(Object report, long startNanos, String summary) {
+        if (json != null) {
+            Json.write(json, report);
+        }
         printLine(String.format(Locale.ROOT, "%.1f s; seed %d", (System.nanoTime() - startNanos) / 1e9, seed));
         printLine(summary);
     }
 
-    private void write(Object report) {
-        if (json != null) {
-            Json.write(json, report);
-        }
-    }
-
     private String pathOfPatch(String lab, String id) {
-        Path file = (folder == null ? defaultFolder() : folder).resolve(lab).resolve(id + ".patch");
+        Path file = patchFolder().resolve(lab).resolve(id + ".patch");
         return file.startsWith(LabHome.path()) ? LabHome.path().relativize(file).toString() : file.toString();
-    }
-
-    private static String joinWithOr(Iterable<?> names) {
-        StringBuilder text = new StringBuilder();
-        names.forEach(name -> text.append(text.isEmpty() ? "" : " or ").append(name));
-        return text.toString();
-    }
-
-    private void printLine(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(text);
     }
 }

@@ -4,24 +4,18 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows the last results of all steps. */
-@Command(name = "progress", mixinStandardHelpOptions = true, sortOptions = false)
-final class ProgressCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "progress")
+final class ProgressCommand extends Subcommand {
     @Option(names = "--json")
     private boolean json;
 
@@ -30,16 +24,15 @@ final class ProgressCommand implements Callable<Integer> {
         TestCatalogue catalogue = new TestCatalogue();
         ProgressFile progress = new ProgressFile(LabHome.path());
         List<StepProgress> steps = progress.steps(catalogue.all());
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(Json.toIndentedText(steps));
+            printLine(Json.toIndentedText(steps));
         } else {
             String current = progress.currentStep(catalogue.all())
                     .map(StepProgress::step)
                     .orElse("");
-            steps.forEach(step -> out.println(row(step, step.step().equals(current))));
+            steps.forEach(step -> printLine(row(step, step.step().equals(current))));
             if (steps.stream().anyMatch(StepProgress::outdated)) {
-                out.println(Text.format("cli.results-outdated"));
+                printLine(Text.format("cli.results-outdated"));
             }
         }
         return ExitCode.OK;

@@ -7,22 +7,16 @@ import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRebase;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.Renames;
-import java.io.PrintWriter;
+import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Rebases patches that were written for an older version of the reference onto the current version. */
-@Command(name = "rebase-patches", mixinStandardHelpOptions = true, sortOptions = false)
-final class RebasePatchesCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "rebase-patches")
+final class RebasePatchesCommand extends Subcommand {
     @Parameters(paramLabel = "COMMIT", descriptionKey = "COMMIT")
     private String commit;
 
@@ -38,7 +32,6 @@ final class RebasePatchesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<PatchRepository.Entry> entries = new PatchRepository(patches).select(List.of("all"));
-        PrintWriter out = spec.commandLine().getOut();
         int rewritten = 0;
         int failed = 0;
         try (PatchRebase rebase =
@@ -46,12 +39,12 @@ final class RebasePatchesCommand implements Callable<Integer> {
             for (PatchRepository.Entry entry : entries) {
                 PatchRebase.Result result =
                         rebase.rebase(entry, variants ? PatchFile.Kind.VARIANT : PatchFile.Kind.MUTANT);
-                result.problems().forEach(problem -> out.println(entry.lab() + "/" + entry.id() + ": " + problem));
+                result.problems().forEach(problem -> printLine(entry.lab() + "/" + entry.id() + ": " + problem));
                 failed += result.problems().isEmpty() ? 0 : 1;
                 rewritten += result.problems().isEmpty() && result.changed() ? 1 : 0;
             }
         }
-        out.println(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems");
+        printLine(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems");
         return failed == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

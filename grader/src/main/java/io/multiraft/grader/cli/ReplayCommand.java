@@ -6,6 +6,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.Grading;
@@ -16,27 +17,20 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Repeats one run exactly and prints its trace. */
-@Command(name = "replay", mixinStandardHelpOptions = true, sortOptions = false)
-final class ReplayCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "replay")
+final class ReplayCommand extends Subcommand {
     @Parameters(paramLabel = "FILE.schedule.json", descriptionKey = "FILE", arity = "0..1")
     private Path file;
 
@@ -91,8 +85,7 @@ final class ReplayCommand implements Callable<Integer> {
                 + String.join(
                         " ", spec.commandLine().getParent().getParseResult().originalArgs());
         boolean isWritten = grading.writePage(html, testCase, outcome, trace, command);
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(
+        printLine(
                 isWritten
                         ? Text.format("cli.replay-page", html.toAbsolutePath().toUri())
                         : Text.format("cli.replay-no-page"));
@@ -117,8 +110,7 @@ final class ReplayCommand implements Callable<Integer> {
         if (debugPort == null) {
             return List.of();
         }
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(Text.format("cli.waiting-for-debugger", debugPort));
+        err().println(Text.format("cli.waiting-for-debugger", debugPort));
         return List.of(
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + debugPort,
                 Grading.NO_TIMEOUTS);
@@ -140,16 +132,15 @@ final class ReplayCommand implements Callable<Integer> {
     }
 
     private void print(TestCase testCase, long runSeed, Path trace, RunOutcome outcome) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(Text.format("cli.replay-heading", testCase.name(), runSeed));
-        out.println(Text.format("cli.replay-columns"));
+        printLine(Text.format("cli.replay-heading", testCase.name(), runSeed));
+        printLine(Text.format("cli.replay-columns"));
         try (Stream<String> lines = Files.lines(trace)) {
-            lines.forEach(out::println);
+            lines.forEach(this::printLine);
         }
         if (outcome.hasPassed()) {
-            out.println(Text.format("cli.replay-passed"));
+            printLine(Text.format("cli.replay-passed"));
         } else {
-            out.println(Text.format(
+            printLine(Text.format(
                     "cli.replay-failed",
                     outcome.property() == null ? outcome.status() : outcome.property(),
                     String.format(
@@ -157,9 +148,9 @@ final class ReplayCommand implements Callable<Integer> {
                             "%.6f",
                             outcome.lastRun().map(RunOutcome.LastRun::micros).orElse(0L) / 1e6),
                     outcome.lastRun().map(RunOutcome.LastRun::events).orElse(0L)));
-            out.println("# " + outcome.message());
+            printLine("# " + outcome.message());
         }
-        out.println(Text.format(
+        printLine(Text.format(
                 "cli.replay-hash",
                 String.format(Locale.ROOT, "%016x", outcome.totals().traceHash())));
     }

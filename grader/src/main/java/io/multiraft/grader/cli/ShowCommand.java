@@ -4,24 +4,19 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.Browser;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Opens the page of a failed test in the browser. */
-@Command(name = "show", mixinStandardHelpOptions = true, sortOptions = false)
-final class ShowCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "show")
+final class ShowCommand extends Subcommand {
     @Parameters(paramLabel = "TEST", descriptionKey = "TEST", arity = "0..1")
     private String test = "";
 
@@ -43,7 +38,7 @@ final class ShowCommand implements Callable<Integer> {
                         test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
         String address = page.toUri().toString();
         boolean isOpened = !printOnly && Browser.open(address);
-        spec.commandLine().getOut().println(isOpened || printOnly ? address : Text.format("cli.open-page", address));
+        printLine(isOpened || printOnly ? address : Text.format("cli.open-page", address));
         return ExitCode.OK;
     }
 }

@@ -3,25 +3,19 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes the source files that students start with. */
-@Command(name = "skeleton", mixinStandardHelpOptions = true)
-final class SkeletonCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "skeleton")
+final class SkeletonCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
     private Path folder;
 
@@ -44,10 +38,9 @@ final class SkeletonCommand implements Callable<Integer> {
             throw new IllegalArgumentException("nothing was written, because these files were edited: "
                     + String.join(", ", modified) + "; choose another folder or move the files away first");
         }
-        PrintWriter out = spec.commandLine().getOut();
         skeletons.forEach(skeleton -> {
             target.write(skeleton);
-            out.println("wrote " + skeleton.files().size() + " files to " + folder.resolve(skeleton.module()));
+            printLine("wrote " + skeleton.files().size() + " files to " + folder.resolve(skeleton.module()));
         });
         return ExitCode.OK;
     }

@@ -5,26 +5,21 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Adds graded tests. */
 @Command(name = "test", mixinStandardHelpOptions = true)
-final class TestCommand {
+final class TestCommand extends CommandOutput {
     private static final String TESTS_FOLDER = "grader/src/main/java/io/multiraft/grader/tests";
-
-    @Spec
-    private CommandSpec spec;
 
     /** Writes the source file of a new test. The file contains a working example for the instructor to adapt. */
     @Command(name = "new", mixinStandardHelpOptions = true, sortOptions = false)
@@ -45,17 +40,20 @@ final class TestCommand {
         String packageName = hidden ? "hidden" : "own";
         String className = name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1) + "Tests";
         Path file = Path.of(TESTS_FOLDER, packageName, className + ".java");
-        write(
-                LabHome.path().resolve(file),
+        Path source = LabHome.path().resolve(file);
+        if (Files.exists(source)) {
+            throw new IllegalArgumentException(Text.format("cli.file-exists", source));
+        }
+        FileAccess.write(
+                source,
                 FileAccess.resource(TestCommand.class, "new-test-" + step.lab() + ".txt")
                         .replace("{package}", packageName)
                         .replace("{class}", className)
                         .replace("{step}", step.name())
                         .replace("{title}", titleOf(name))
                         .replace("{name}", name));
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(Text.format("cli.wrote", file));
-        out.println(Text.format("cli.run-new-test", name));
+        printLine(Text.format("cli.wrote", file));
+        printLine(Text.format("cli.run-new-test", name));
         return ExitCode.OK;
     }
 
@@ -63,12 +61,5 @@ final class TestCommand {
     private static String titleOf(String name) {
         return name.replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", " ")
                 .toLowerCase(Locale.ROOT);
-    }
-
-    private static void write(Path file, String text) {
-        if (Files.exists(file)) {
-            throw new IllegalArgumentException(Text.format("cli.file-exists", file));
-        }
-        FileAccess.write(file, text);
     }
 }

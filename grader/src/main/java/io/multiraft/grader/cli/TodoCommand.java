@@ -6,21 +6,15 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists the methods that a student still has to write. */
-@Command(name = "todo", mixinStandardHelpOptions = true, sortOptions = false)
-final class TodoCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "todo")
+final class TodoCommand extends Subcommand {
     @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
     private String stepName;
 
@@ -30,18 +24,17 @@ final class TodoCommand implements Callable<Integer> {
         List<UnwrittenMethod> open = SourceMethods.unwrittenMethods(LabHome.path()).stream()
                 .filter(method -> method.step().equals(step.name()))
                 .toList();
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(
+        printLine(
                 open.isEmpty()
                         ? Text.format("cli.nothing-to-write", step.name(), step.title())
                         : Text.format("cli.methods-to-write", step.name(), step.title(), open.size()));
         for (UnwrittenMethod method : open) {
-            out.println();
-            out.println("  " + method.name() + (method.instruction().isEmpty() ? "" : ": " + method.instruction()));
-            out.println("      " + LabHome.path().relativize(method.file()) + ":" + method.line());
+            printLine("");
+            printLine("  " + method.name() + (method.instruction().isEmpty() ? "" : ": " + method.instruction()));
+            printLine("      " + LabHome.path().relativize(method.file()) + ":" + method.line());
         }
-        out.println();
-        out.println(
+        printLine("");
+        printLine(
                 open.isEmpty()
                         ? Text.format("cli.run-tests", step.name())
                         : Text.format("cli.see-handout", step.handout()));

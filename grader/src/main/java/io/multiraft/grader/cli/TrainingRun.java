@@ -14,6 +14,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.host.transport.Routes;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -65,7 +66,10 @@ final class TrainingRun {
                 folder, new LocalCluster.Shape(one, one, one, OptionalInt.empty()), anyFreePort);
         PrintWriter silent = new PrintWriter(Writer.nullWriter());
         ForegroundServers servers = new ForegroundServers(silent, silent, false);
-        cluster.open(new Implementations(new LayerCompiler(LabHome.path()).compile(choice, cluster.layers())), servers);
+        cluster.open(
+                new Implementations(new LayerCompiler(LabHome.path()).compile(choice, cluster.layers())),
+                servers,
+                Routes.DIRECT);
         if (servers.start()) {
             cluster.joinGroupsIfNew();
             Lab.run("kv", "put", "key", "value", "--impl=reference", "--data=" + folder);

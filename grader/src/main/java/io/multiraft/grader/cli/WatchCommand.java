@@ -4,14 +4,14 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.watch.Watch;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Runs the tests of a step whenever a file is saved. */
-@Command(name = "watch", mixinStandardHelpOptions = true, sortOptions = false)
-final class WatchCommand implements Callable<Integer> {
+@Command(name = "watch")
+final class WatchCommand extends Subcommand {
     @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
     private String stepName;
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.base.Suppliers;
+import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Arrival;
@@ -12,11 +13,13 @@ import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.publish.GraderProgram;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -73,8 +76,19 @@ public final class ClassGrading {
         this.maxPoints = tests.stream().mapToLong(TestCase::points).sum();
         this.options = options;
         this.sharesResults = results.roster().isPresent();
-        this.settings = options.settings(GraderVersion.of(tests));
+        this.settings = options.settings(graderVersion(tests));
         this.process = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox);
+    }
+
+    /** A hash of the grader, the given code and {@code tests}, so that every change makes earlier results obsolete. */
+    private static String graderVersion(List<TestCase> tests) {
+        return Hashing.sha256()
+                .newHasher()
+                .putString(tests.toString(), StandardCharsets.UTF_8)
+                .putBytes(GraderProgram.hash().asBytes())
+                .hash()
+                .toString()
+                .substring(0, 16);
     }
 
     /** The results among those of {@code submissions} that another seed, other options or another grader have created. */
@@ -137,7 +151,11 @@ public final class ClassGrading {
                 || ofSameCode.filter(result -> result.status() == Status.GRADED).isPresent();
         SubmissionResult result = isAccepted
                 ? gradeOnce(name, code)
-                : withoutPoints(name, Status.CHANGED_GIVEN_CODE, describeChanges(code), hash);
+                : withoutPoints(
+                        name,
+                        Status.CHANGED_GIVEN_CODE,
+                        Text.format("feedback.given-code-changed", String.join(", ", code.changedGivenCode())),
+                        hash);
         return store(result.with(arrival), earlier, code);
     }
 
@@ -174,10 +192,6 @@ public final class ClassGrading {
             results.replace(result, result.code() == null ? Map.of() : code.files());
         }
         return result;
-    }
-
-    private static String describeChanges(StudentCode code) {
-        return Text.format("feedback.given-code-changed", String.join(", ", code.changedGivenCode()));
     }
 
     /**
@@ -241,14 +255,11 @@ public final class ClassGrading {
                 .filter(name -> !name.endsWith("package-info.java") && !Files.exists(sources.resolve(name)))
                 .map(name -> name.substring(name.lastIndexOf('/') + 1))
                 .toList();
-        return missing.isEmpty()
-                ? withoutPoints(
-                        submission, Status.DOES_NOT_COMPILE, Text.format("feedback.does-not-compile", errors), codeHash)
-                : withoutPoints(
-                        submission,
-                        Status.MISSING_FILES,
-                        Text.format("feedback.files-missing", String.join(", ", missing), errors),
-                        codeHash);
+        Status status = missing.isEmpty() ? Status.DOES_NOT_COMPILE : Status.MISSING_FILES;
+        String reason = missing.isEmpty()
+                ? Text.format("feedback.does-not-compile", errors)
+                : Text.format("feedback.files-missing", String.join(", ", missing), errors);
+        return withoutPoints(submission, status, reason, codeHash);
     }
 
     private SubmissionResult withoutPoints(String submission, Status status, String reason, String codeHash) {

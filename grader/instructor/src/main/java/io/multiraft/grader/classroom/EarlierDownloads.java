@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -84,10 +83,9 @@ public final class EarlierDownloads {
      * counts, and takes the names of these files out of the class.
      */
     public void adoptResults(Intake intake, Roster roster) {
-        Set<String> keys = roster.students().stream().map(Student::key).collect(Collectors.toSet());
         Map<String, String> namesByFile = new HashMap<>();
         results.submissionFiles(lab).forEach((name, file) -> namesByFile.put(file, name));
-        namesByFile.values().removeIf(keys::contains);
+        namesByFile.values().removeIf(roster.byKey()::containsKey);
         Set<String> adopted = new HashSet<>();
         for (HandIn handIn : intake.handIns()) {
             for (String upload : intake.uploads().get(handIn.names().get(0))) {

@@ -73,7 +73,10 @@ final class GradingProcess {
                 List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.cli.Lab");
                 command.add("grade");
                 command.addAll(target);
-                command.addAll(arguments(name, settings, reportFile));
+                // a relative path, so that the report does not depend on the location of the folder
+                command.addAll(List.of("--impl", "./" + name, "--jobs", "1"));
+                command.addAll(List.of("--schedules", Long.toString(settings.schedules())));
+                command.addAll(List.of("--json", reportFile.toString()));
                 command.add("@" + seedOption.toAbsolutePath());
                 if (settings.isolated()) {
                     // the child gets a longer time limit, so that timeLimit, which run() enforces, is reached first
@@ -102,19 +105,6 @@ final class GradingProcess {
                 "-Xmx1g",
                 "-Dlab.home=" + home,
                 "-Dlab.endsWithParent=true");
-    }
-
-    /** The submission is named by a relative path, so that the report does not depend on the location of the folder. */
-    private static List<String> arguments(String name, Settings settings, Path reportFile) {
-        return List.of(
-                "--impl",
-                "./" + name,
-                "--jobs",
-                "1",
-                "--schedules",
-                Long.toString(settings.schedules()),
-                "--json",
-                reportFile.toString());
     }
 
     private Outcome run(List<String> command, Path folder, Path reportFile) throws IOException {

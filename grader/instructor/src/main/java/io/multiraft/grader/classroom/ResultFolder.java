@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -11,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +20,6 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The folder with the results of a class:
@@ -40,14 +36,14 @@ import java.util.stream.Stream;
  *
  * <p>Several processes may write to the folder at the same time, also on different machines. Each JSON file is replaced
  * atomically.
+ *
+ * @param root the folder itself, which does not have to exist
  */
-public final class ResultFolder {
+public record ResultFolder(Path root) {
     /** The name of the file with the instructor's rules. */
     public static final String RULES = "class.toml";
 
     private static final String JSON = ".json";
-
-    private final Path root;
 
     /**
      * The submissions for a lab.
@@ -61,16 +57,6 @@ public final class ResultFolder {
             // an instructor removes a submission by deleting it from the list
             files.keySet().retainAll(submissions);
         }
-    }
-
-    /** Uses the folder {@code root}, which does not have to exist. */
-    public ResultFolder(Path root) {
-        this.root = root;
-    }
-
-    /** The folder itself. */
-    public Path root() {
-        return root;
     }
 
     /** The file with the instructor's rules, which may not exist. */
@@ -116,8 +102,7 @@ public final class ResultFolder {
     public LabOptions options(String lab) {
         return state(lab)
                 .map(LabState::options)
-                .or(() -> namesIn(root).stream()
-                        .filter(other -> Files.exists(classFile(other)))
+                .or(() -> gradedLabs().stream()
                         .flatMap(other -> state(other).stream())
                         .reduce((first, second) -> second)
                         .map(other -> other.options().inheritedBy(lab)))
@@ -156,14 +141,23 @@ public final class ResultFolder {
      * @throws IllegalArgumentException if there are none
      */
     public List<String> labs() {
-        List<String> labs = namesIn(root).stream()
-                .filter(name -> Files.exists(classFile(name)))
-                .toList();
+        List<String> labs = gradedLabs();
         if (labs.isEmpty()) {
             throw new IllegalArgumentException("there are no results in the folder " + root
                     + "; create them with ./lab class grade, or name the folder with --results");
         }
         return labs;
+    }
+
+    private List<String> gradedLabs() {
+        if (!Files.isDirectory(root)) {
+            return List.of();
+        }
+        return FileAccess.list(root).stream()
+                .map(path -> path.getFileName().toString())
+                .filter(name -> Files.exists(classFile(name)))
+                .sorted()
+                .toList();
     }
 
     /** The names of all submissions for {@code lab}, including those without a result. */
@@ -256,7 +250,7 @@ public final class ResultFolder {
             copyFolder(sources, folder.resolve(Integer.toString(number)));
             writeAtomically(folder.resolve(number + JSON), earlier.get());
         }
-        delete(sources);
+        FileAccess.deleteFolder(sources);
         FileAccess.writeAll(sources, code);
         write(result);
     }
@@ -299,32 +293,9 @@ public final class ResultFolder {
     }
 
     private static void copyFolder(Path source, Path target) {
-        Map<String, byte[]> files = new HashMap<>();
-        FileAccess.filesIn(source)
-                .forEach(file -> files.put(FileAccess.relativePath(source, file), FileAccess.readBytes(file)));
-        delete(target);
+        Map<String, byte[]> files = FileAccess.readAll(source);
+        FileAccess.deleteFolder(target);
         FileAccess.writeAll(target, files);
-    }
-
-    private static void delete(Path folder) {
-        try {
-            if (Files.exists(folder)) {
-                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static List<String> namesIn(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> content = Files.list(folder)) {
-            return content.map(path -> path.getFileName().toString()).sorted().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static void writeAtomically(Path file, Object value) {

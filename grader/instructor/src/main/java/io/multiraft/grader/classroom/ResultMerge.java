@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,7 +17,6 @@ import java.util.Optional;
  * @param otherOptions what differs between folders that should have been graded alike, one line each
  */
 public record ResultMerge(List<String> missing, List<String> conflicts, List<String> otherOptions) {
-
     /** Copies the results in {@code sources} to {@code target}, which may already contain some. */
     public static ResultMerge into(ResultFolder target, List<ResultFolder> sources) {
         List<String> conflicts = new ArrayList<>();
@@ -51,7 +49,7 @@ public record ResultMerge(List<String> missing, List<String> conflicts, List<Str
         if (Files.isRegularFile(source.rulesFile())) {
             byte[] rules = FileAccess.readBytes(source.rulesFile());
             if (!Files.exists(target.rulesFile())) {
-                FileAccess.writeAll(target.root(), Map.of(ResultFolder.RULES, rules));
+                FileAccess.write(target.rulesFile(), rules);
             } else if (!Arrays.equals(rules, FileAccess.readBytes(target.rulesFile()))) {
                 differences.add(source.root() + " has another " + ResultFolder.RULES);
             }

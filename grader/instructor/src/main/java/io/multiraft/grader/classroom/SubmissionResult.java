@@ -44,7 +44,6 @@ public record SubmissionResult(
         List<SubmissionResult> earlier,
         Arrival arrival,
         Integer timeLimitMinutes) {
-
     /** Whether a submission was graded, or why not. */
     public enum Status {
         GRADED,
@@ -117,48 +116,12 @@ public record SubmissionResult(
     /** A copy of this result that replaces {@code replaced} and keeps it in {@link #earlier}. */
     SubmissionResult replacing(SubmissionResult replaced, String newRegradeReason) {
         List<SubmissionResult> all = new ArrayList<>();
-        all.add(replaced.with(replaced.regradeReason, List.of()));
+        all.add(replaced.copy(replaced.submission, replaced.regradeReason, List.of(), replaced.arrival));
         all.addAll(replaced.earlier);
-        return with(newRegradeReason, all).with(replaced.arrival);
+        return copy(submission, newRegradeReason, all, replaced.arrival);
     }
 
-    private SubmissionResult with(String newRegradeReason, List<SubmissionResult> newEarlier) {
-        return new SubmissionResult(
-                lab,
-                submission,
-                status,
-                reason,
-                score,
-                max,
-                code,
-                settings,
-                newRegradeReason,
-                report,
-                newEarlier,
-                arrival,
-                timeLimitMinutes);
-    }
-
-    /** The same result for a submission that has arrived in another way. */
-    SubmissionResult with(Arrival newArrival) {
-        return new SubmissionResult(
-                lab,
-                submission,
-                status,
-                reason,
-                score,
-                max,
-                code,
-                settings,
-                regradeReason,
-                report,
-                earlier,
-                newArrival,
-                timeLimitMinutes);
-    }
-
-    /** The same result for another student. */
-    SubmissionResult renamed(String name) {
+    private SubmissionResult copy(String name, String why, List<SubmissionResult> newEarlier, Arrival newArrival) {
         return new SubmissionResult(
                 lab,
                 name,
@@ -168,11 +131,21 @@ public record SubmissionResult(
                 max,
                 code,
                 settings,
-                regradeReason,
+                why,
                 report,
-                earlier,
-                arrival,
+                newEarlier,
+                newArrival,
                 timeLimitMinutes);
+    }
+
+    /** The same result for a submission that has arrived in another way. */
+    SubmissionResult with(Arrival newArrival) {
+        return copy(submission, regradeReason, earlier, newArrival);
+    }
+
+    /** The same result for another student. */
+    SubmissionResult renamed(String name) {
+        return copy(name, regradeReason, earlier, arrival);
     }
 
     /** A text that is the same for all who have handed in this code together; empty for a single student. */

@@ -186,7 +186,7 @@ public final class PatchRebase implements AutoCloseable {
                     .start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            int exitCode = process.waitFor();
+            int exitCode = process.onExit().join().exitValue();
             String error = Files.readString(errors).strip();
             Files.delete(errors);
             if (exitCode != 0 && !error.isEmpty()) {
@@ -195,9 +195,6 @@ public final class PatchRebase implements AutoCloseable {
             return output;
         } catch (IOException e) {
             throw new UncheckedIOException("git is needed, and could not be run", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while git was running", e);
         }
     }
 }

@@ -1,30 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A folder that contains patches in files {@code LAB/ID.patch}. */
-public final class PatchRepository {
+public record PatchRepository(Path folder) {
     private static final String SUFFIX = ".patch";
 
     /** A patch file that has not been read yet. */
     public record Entry(String lab, String id, Path file) {}
-
-    private final Path folder;
 
     /**
      * Opens {@code folder}.
      *
      * @throws IllegalArgumentException if the folder does not exist
      */
-    public PatchRepository(Path folder) {
-        this.folder = folder;
+    public PatchRepository {
         if (!Files.isDirectory(folder)) {
             throw new IllegalArgumentException("the folder " + folder + " does not exist");
         }
@@ -37,9 +32,9 @@ public final class PatchRepository {
      */
     public List<Entry> select(List<String> targets) {
         List<Entry> all = new ArrayList<>();
-        for (Path lab : sorted(folder)) {
+        for (Path lab : FileAccess.list(folder)) {
             if (Files.isDirectory(lab)) {
-                sorted(lab).stream()
+                FileAccess.list(lab).stream()
                         .filter(file -> file.toString().endsWith(SUFFIX))
                         .forEach(file -> all.add(entry(lab, file)));
             }
@@ -62,13 +57,5 @@ public final class PatchRepository {
 
     private static boolean isNamed(Entry entry, String target) {
         return target.equals("all") || target.equals(entry.lab()) || target.equals(entry.id());
-    }
-
-    private static List<Path> sorted(Path folder) {
-        try (Stream<Path> content = Files.list(folder)) {
-            return content.sorted().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

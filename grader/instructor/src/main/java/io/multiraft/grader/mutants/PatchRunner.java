@@ -20,8 +20,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -64,10 +64,12 @@ public final class PatchRunner implements AutoCloseable {
      * entries.
      */
     public <R> List<R> evaluateAll(
-            List<PatchRepository.Entry> entries, Function<PatchRepository.Entry, R> evaluation, Consumer<R> onResult) {
+            List<PatchRepository.Entry> entries,
+            BiFunction<PatchRunner, PatchRepository.Entry, R> evaluation,
+            Consumer<R> onResult) {
         List<Future<R>> futures = new ArrayList<>();
         for (PatchRepository.Entry entry : entries) {
-            futures.add(threads.submit(() -> evaluation.apply(entry)));
+            futures.add(threads.submit(() -> evaluation.apply(this, entry)));
         }
         List<R> results = new ArrayList<>();
         for (Future<R> future : futures) {
@@ -89,13 +91,9 @@ public final class PatchRunner implements AutoCloseable {
         return TestCase.withRandomRuns(catalogue.ofLab(entry.lab(), patch.step()), runsPerPatch);
     }
 
-    private List<TestCase> tests(PatchRepository.Entry entry) {
-        return catalogue.ofLab(entry.lab(), "");
-    }
-
     /** Compiles the reference with the patch applied. */
     public CompiledLayers compile(PatchRepository.Entry entry, PatchFile patch) throws BadPatchException {
-        if (tests(entry).isEmpty()) {
+        if (catalogue.ofLab(entry.lab(), "").isEmpty()) {
             throw new BadPatchException("is in the folder " + entry.lab() + ", which is not the name of a lab");
         }
         CompiledLayers patched = original;

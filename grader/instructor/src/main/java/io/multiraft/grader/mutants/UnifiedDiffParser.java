@@ -21,13 +21,10 @@ final class UnifiedDiffParser {
     private static final Pattern HUNK_HEADER = Pattern.compile("@@ -\\d+(?:,(\\d+))? \\+\\d+(?:,(\\d+))? @@.*");
 
     private final List<String> lines;
-    private final int diffStart;
     private final List<String> checkedLines = new ArrayList<>();
 
-    /** Creates a parser for the diff that begins at {@code lines[diffStart]}. */
-    private UnifiedDiffParser(List<String> lines, int diffStart) {
+    private UnifiedDiffParser(List<String> lines) {
         this.lines = lines;
-        this.diffStart = diffStart;
     }
 
     /** Index of the first line of the diff; the number of {@code lines} if there is no diff. */
@@ -43,8 +40,8 @@ final class UnifiedDiffParser {
 
     /** Parses the diff that begins at {@code lines[diffStart]}. */
     static UnifiedDiff parse(List<String> lines, int diffStart) throws BadPatchException {
-        UnifiedDiffParser parser = new UnifiedDiffParser(lines, diffStart);
-        parser.check();
+        UnifiedDiffParser parser = new UnifiedDiffParser(lines);
+        parser.check(diffStart);
         byte[] bytes = (String.join("\n", parser.checkedLines) + "\n").getBytes(StandardCharsets.UTF_8);
         try {
             return UnifiedDiffReader.parseUnifiedDiff(new ByteArrayInputStream(bytes));
@@ -53,7 +50,7 @@ final class UnifiedDiffParser {
         }
     }
 
-    private void check() throws BadPatchException {
+    private void check(int diffStart) throws BadPatchException {
         int line = diffStart;
         while (line < lines.size()) {
             String text = lines.get(line);

@@ -25,54 +25,49 @@ final class CompiledMethods {
 
     private final Map<List<String>, String> origins = new HashMap<>();
 
-    /** Receives the uses of a method that is long enough, and the number of its first line; 0 if it is unknown. */
-    private interface BodyVisitor {
-        void visit(String method, List<String> uses, int firstLine);
-    }
+    /** A method that is long enough. {@code firstLine} is 0 if it is unknown. */
+    private record Body(String method, List<String> uses, int firstLine) {}
 
     /** Adds those methods of a class whose first line number satisfies {@code isIncluded}. */
     void add(byte[] classFile, IntPredicate isIncluded) {
-        visitMethods(classFile, (method, uses, firstLine) -> {
-            if (isIncluded.test(firstLine)) {
-                origins.putIfAbsent(uses, method);
-            }
-        });
+        bodiesIn(classFile).stream()
+                .filter(body -> isIncluded.test(body.firstLine()))
+                .forEach(body -> origins.putIfAbsent(body.uses(), body.method()));
     }
 
     /** Says which method of a class is the same as an added one; empty if there is none. */
     Optional<String> find(byte[] classFile) {
-        String[] found = new String[1];
-        visitMethods(classFile, (method, uses, firstLine) -> {
-            if (found[0] == null && origins.containsKey(uses)) {
-                found[0] = "the compiled method " + method + " is the same as " + origins.get(uses);
-            }
-        });
-        return Optional.ofNullable(found[0]);
+        return bodiesIn(classFile).stream()
+                .filter(body -> origins.containsKey(body.uses()))
+                .findFirst()
+                .map(body -> "the compiled method " + body.method() + " is the same as " + origins.get(body.uses()));
     }
 
-    private static void visitMethods(byte[] classFile, BodyVisitor visitor) {
+    private static List<Body> bodiesIn(byte[] classFile) {
+        List<Body> bodies = new ArrayList<>();
         ClassReader reader = new ClassReader(classFile);
         reader.accept(
                 new ClassVisitor(Opcodes.ASM9) {
                     @Override
                     public MethodVisitor visitMethod(
                             int access, String name, String descriptor, String signature, String[] exceptions) {
-                        return new UseCollector(reader.getClassName().replace('/', '.') + "." + name, visitor);
+                        return new UseCollector(reader.getClassName().replace('/', '.') + "." + name, bodies);
                     }
                 },
                 ClassReader.SKIP_FRAMES);
+        return bodies;
     }
 
     private static final class UseCollector extends MethodVisitor {
         private final String method;
-        private final BodyVisitor visitor;
+        private final List<Body> bodies;
         private final List<String> uses = new ArrayList<>();
         private int firstLine;
 
-        UseCollector(String method, BodyVisitor visitor) {
+        UseCollector(String method, List<Body> bodies) {
             super(Opcodes.ASM9);
             this.method = method;
-            this.visitor = visitor;
+            this.bodies = bodies;
         }
 
         @Override
@@ -113,7 +108,7 @@ final class CompiledMethods {
         @Override
         public void visitEnd() {
             if (uses.size() >= MIN_USES) {
-                visitor.visit(method, uses, firstLine);
+                bodies.add(new Body(method, uses, firstLine));
             }
         }
     }

@@ -13,15 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** All versions of all files that a Git repository stores, even those that no branch contains any more. */
-final class GitHistory {
-    private final Path folder;
-
-    /** The history of {@code folder}; empty if this is not the root of a Git repository. */
-    GitHistory(Path folder) {
-        this.folder = folder;
-    }
-
+/**
+ * All versions of all files that a Git repository stores, even those that no branch contains any more.
+ *
+ * @param folder the root of the repository; if it is none, the history is empty
+ */
+record GitHistory(Path folder) {
     /** Passes the id and the content of each version of each file to {@code visitor}. */
     void visitFiles(BiConsumer<String, byte[]> visitor) {
         if (!Files.exists(folder.resolve(".git"))) {
@@ -33,14 +30,11 @@ final class GitHistory {
             try (InputStream objects = new BufferedInputStream(git.getInputStream())) {
                 visitObjects(objects, visitor);
             }
-            if (git.waitFor() != 0) {
+            if (git.onExit().join().exitValue() != 0) {
                 throw new IllegalArgumentException("git cannot read the repository " + folder);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
         }
     }
 

@@ -30,6 +30,9 @@ import java.util.zip.ZipFile;
  * process, so that students get exactly the grader that their instructor uses.
  */
 public final class GraderProgram {
+    /** The folder of the graded tests that students do not get. */
+    static final String HIDDEN_TESTS = "io/multiraft/grader/tests/hidden/";
+
     private static final String MAIN_CLASS = "io.multiraft.grader.cli.Main";
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String OWN_CODE = "io/multiraft/";
@@ -161,7 +164,7 @@ public final class GraderProgram {
      * an instructor's own solution. The reference is on the class path when this project's tests run.
      */
     private static Jar forStudents(Jar code) {
-        return code.without(name -> SOLUTION.matcher(name).matches() || HiddenTests.contains(name));
+        return code.without(name -> SOLUTION.matcher(name).matches() || name.contains(HIDDEN_TESTS));
     }
 
     private static byte[] manifest(Map<String, byte[]> libraries) {

@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
  *
  * @param entries content of each file by its path in the jar
  */
-record Jar(SortedMap<String, byte[]> entries) {
+public record Jar(SortedMap<String, byte[]> entries) {
     /** The earliest time that a jar can store. All entries have it, so that the same content gives the same jar. */
     private static final LocalDateTime TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
 
@@ -43,11 +43,7 @@ record Jar(SortedMap<String, byte[]> entries) {
 
     /** The files in {@code folder}, for example a folder with compiled classes. */
     static Jar ofFolder(Path folder) {
-        SortedMap<String, byte[]> entries = new TreeMap<>();
-        for (Path file : FileAccess.filesIn(folder)) {
-            entries.put(FileAccess.relativePath(folder, file), FileAccess.readBytes(file));
-        }
-        return new Jar(entries);
+        return new Jar(FileAccess.readAll(folder));
     }
 
     /** Whether the path of an entry begins with {@code prefix}. */
@@ -83,11 +79,16 @@ record Jar(SortedMap<String, byte[]> entries) {
                 all.put(name.substring(0, slash + 1), new byte[0]);
             }
         }
+        return zip(all, TIME);
+    }
+
+    /** A zip archive with exactly these entries, which all have the given {@code time}. */
+    public static byte[] zip(SortedMap<String, byte[]> all, LocalDateTime time) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream jar = new ZipOutputStream(bytes)) {
             for (Map.Entry<String, byte[]> entry : all.entrySet()) {
                 ZipEntry header = new ZipEntry(entry.getKey());
-                header.setTimeLocal(TIME);
+                header.setTimeLocal(time);
                 jar.putNextEntry(header);
                 jar.write(entry.getValue());
             }

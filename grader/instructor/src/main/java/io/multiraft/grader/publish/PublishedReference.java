@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
@@ -24,7 +25,7 @@ public final class PublishedReference {
         Layer layer = Layer.firstOf(lab);
         CompiledPackage compiled = new LayerCompiler(home).compile(ImplementationChoice.all("reference"), layer);
         SortedMap<String, byte[]> classes = new TreeMap<>();
-        Jar.ofFolder(Path.of(compiled.folder())).entries().forEach((name, content) -> {
+        FileAccess.readAll(Path.of(compiled.folder())).forEach((name, content) -> {
             if (name.endsWith(".class")) {
                 classes.put(name, withoutDebugInformation(content));
             }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
-import com.google.common.io.ByteStreams;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
@@ -51,7 +51,7 @@ final class ReferenceDetector {
             sources.remove(file.source(), line -> !file.studentLineNumbers().get(line)); // students get these lines
         }
         for (CompiledPackage compiled : compiledReference(home)) {
-            Jar.ofFolder(Path.of(compiled.folder())).entries().forEach((name, content) -> {
+            FileAccess.readAll(Path.of(compiled.folder())).forEach((name, content) -> {
                 BitSet lines = studentLineNumbers.get(name.replaceAll("(\\$.*)?\\.class$", ""));
                 if (lines != null) {
                     methods.add(content, lines::get);
@@ -74,7 +74,7 @@ final class ReferenceDetector {
      * an archive, looks at all files in it.
      */
     List<String> findIn(String name, byte[] content) {
-        if (HiddenTests.contains(name)) {
+        if (name.contains(GraderProgram.HIDDEN_TESTS)) {
             return List.of(name + " is a hidden test");
         } else if (startsWith(content, 'P', 'K', 3, 4)) {
             return Jar.of(content).entries().entrySet().stream()
@@ -112,7 +112,7 @@ final class ReferenceDetector {
 
     private static byte[] gunzip(byte[] content) {
         try (GZIPInputStream text = new GZIPInputStream(new ByteArrayInputStream(content))) {
-            return ByteStreams.toByteArray(text);
+            return text.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

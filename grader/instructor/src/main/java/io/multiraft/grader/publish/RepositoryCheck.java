@@ -16,15 +16,10 @@ import java.util.Set;
 /**
  * Checks that a repository can be given to students: it contains no code of the reference and no hidden tests, and its
  * given code is unchanged.
+ *
+ * @param home the repository to compare with, which must contain the reference
  */
-public final class RepositoryCheck {
-    private final Path home;
-
-    /** Compares repositories with {@code home}, which must contain the reference. */
-    public RepositoryCheck(Path home) {
-        this.home = home;
-    }
-
+public record RepositoryCheck(Path home) {
     /**
      * Returns one line for each problem of the repository in {@code folder}. The jars with which instructors publish
      * the reference are no problem.

@@ -120,10 +120,10 @@ public final class RepositoryUpdate {
             return;
         } else if (isRequired || (exists ? isAsPublished(name) : !published.containsKey(name))) {
             String backup = exists ? backUp(name) : "";
-            FileAccess.writeAll(folder, Map.of(name, content));
+            FileAccess.write(folder.resolve(name), content);
             changed((exists ? "updated " : "added ") + name + backup);
         } else if (exists && !isUnchangedUpstream(name, content)) {
-            FileAccess.writeAll(folder, Map.of(".lab/update/" + name, content));
+            FileAccess.write(folder.resolve(".lab/update/" + name), content);
             lines.add("kept your version of " + name + "; the new one is .lab/update/" + name);
         }
     }
@@ -149,7 +149,7 @@ public final class RepositoryUpdate {
         while (Files.exists(folder.resolve(copy))) {
             copy += "_";
         }
-        FileAccess.writeAll(folder, Map.of(copy, FileAccess.readBytes(folder.resolve(name))));
+        FileAccess.write(folder.resolve(copy), FileAccess.readBytes(folder.resolve(name)));
         return "; your version is now " + copy;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import com.google.common.math.LongMath;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,18 +16,10 @@ final class SourceFragments {
     static final int LENGTH = 24;
 
     private static final long HASH_FACTOR = 1_000_003;
-    private static final long DROPPED_TOKEN_FACTOR = power(HASH_FACTOR, LENGTH);
+    private static final long DROPPED_TOKEN_FACTOR = LongMath.pow(HASH_FACTOR, LENGTH);
 
     /** For the hash of each fragment, the file and line that it comes from. */
     private final Map<Long, String> origins = new HashMap<>();
-
-    private static long power(long base, int exponent) {
-        long result = 1;
-        for (int i = 0; i < exponent; i++) {
-            result *= base;
-        }
-        return result;
-    }
 
     /** Receives the hash of each fragment of a text, and the number of its first line, from 1. */
     private interface FragmentVisitor {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.io.Resources;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.File;
@@ -13,6 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -65,6 +69,22 @@ public final class FileAccess {
         }
     }
 
+    /** The content of all {@link #filesIn} {@code folder}, by their paths in it. */
+    public static SortedMap<String, byte[]> readAll(Path folder) {
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        filesIn(folder).forEach(file -> files.put(relativePath(folder, file), readBytes(file)));
+        return files;
+    }
+
+    /** The files and folders directly in {@code folder}, sorted by path. */
+    public static List<Path> list(Path folder) {
+        try (Stream<Path> content = Files.list(folder)) {
+            return content.sorted().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** The path of {@code file} in {@code folder}, with forward slashes on every operating system. */
     public static String relativePath(Path folder, Path file) {
         return folder.relativize(file).toString().replace('\\', '/');
@@ -73,6 +93,27 @@ public final class FileAccess {
     /** Writes a text file. Creates its folder if it does not exist. */
     public static void write(Path file, String text) {
         write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes any file. Creates its folder if it does not exist. */
+    public static void write(Path file, byte[] content) {
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            Files.write(file, content);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes {@code folder} with its content, if it exists. */
+    public static void deleteFolder(Path folder) {
+        try {
+            if (Files.exists(folder)) {
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Writes all {@code files}, whose keys are their paths in {@code folder}. */
@@ -104,14 +145,5 @@ public final class FileAccess {
             }
         }
         operation.run();
-    }
-
-    private static void write(Path file, byte[] content) {
-        try {
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            Files.write(file, content);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.ClientLayerOptions;
+import io.multiraft.grader.options.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -27,21 +27,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Measures throughput and latency of a running cluster. */
-@Command(name = "bench", mixinStandardHelpOptions = true, sortOptions = false)
-public final class BenchCommand implements Callable<Integer> {
+@Command(name = "bench")
+public final class BenchCommand extends Subcommand {
     /** The report compares the throughput in this many seconds at the start and at the end of the measurement. */
     private static final int COMPARED_SECONDS = 10;
 
-    private static final CompletableFuture<Set<Integer>> NO_BUCKETS_MOVED = CompletableFuture.completedFuture(Set.of());
-
-    @Spec
-    private CommandSpec spec;
+    private static final CompletableFuture<Set<Integer>> NO_MOVES = CompletableFuture.completedFuture(null);
 
     @Parameters(paramLabel = "put|get|mixed", descriptionKey = "put")
     private Workload.Kind kind;
@@ -112,7 +107,7 @@ public final class BenchCommand implements Callable<Integer> {
         Destination target = destinationOptions.destination();
         Implementations code = layers.loadRunnable(target.layers(), notice -> {});
         if (moves == 0) {
-            return run(target, code, /* buckets= */ 0, () -> NO_BUCKETS_MOVED);
+            return run(target, code, /* buckets= */ 0, () -> NO_MOVES);
         }
         if (!(target instanceof Destination.Sharded sharded)) {
             throw new IllegalArgumentException(
@@ -133,7 +128,6 @@ public final class BenchCommand implements Callable<Integer> {
             Implementations code,
             int buckets,
             Supplier<CompletableFuture<Set<Integer>>> startMoves) {
-        PrintWriter out = spec.commandLine().getOut();
         try (LabClients labs = LabClients.open(target, code, clients, Duration.ofSeconds(timeout))) {
             LoadGenerator load = prepareLoad(labs, buckets);
             CompletableFuture<Set<Integer>> moved = startMoves.get();
@@ -141,15 +135,12 @@ public final class BenchCommand implements Callable<Integer> {
             Optional<CompletableFuture<StageTable>> stageTable = stages
                     ? Optional.of(CompletableFuture.supplyAsync(() -> StageTable.start(target, labs), afterWarmUp))
                     : Optional.empty();
-            LoadReport report = load.measure(warmUp(), Duration.ofSeconds(seconds));
-            if (buckets > 0) {
-                report = report.withMovedBuckets(moved.join());
-            }
+            LoadReport report = load.measure(warmUp(), Duration.ofSeconds(seconds), moved);
             if (json) {
-                out.println(Json.toIndentedText(report));
+                printLine(Json.toIndentedText(report));
             } else {
-                print(out, report);
-                stageTable.ifPresent(table -> table.join().print(out));
+                print(report);
+                stageTable.ifPresent(table -> table.join().print(out()));
             }
             return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
         }
@@ -164,9 +155,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private int compare() {
-        PrintWriter out = spec.commandLine().getOut();
         line(
-                spec.commandLine().getErr(),
+                err(),
                 "starting the servers; the comparison then takes %d s",
                 2 * (warmUp().toSeconds() + (long) rounds * seconds));
         try (TemporaryCluster otherCluster = new TemporaryCluster(against.label());
@@ -176,9 +166,9 @@ public final class BenchCommand implements Callable<Integer> {
             Comparison comparison =
                     measureInTurns(prepareLoad(labs, /* buckets= */ 0), prepareLoad(other, /* buckets= */ 0));
             if (json) {
-                out.println(Json.toIndentedText(comparison));
+                printLine(Json.toIndentedText(comparison));
             } else {
-                comparison.print(out);
+                comparison.print(out());
             }
             return comparison.firstError().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
         } catch (IOException e) {
@@ -191,10 +181,10 @@ public final class BenchCommand implements Callable<Integer> {
         Duration measured = Duration.ofSeconds(seconds);
         for (int number = 1; number <= rounds; number++) {
             Duration warmUp = number == 1 ? warmUp() : Duration.ZERO;
-            Comparison.Round round =
-                    new Comparison.Round(labs.measure(warmUp, measured), other.measure(warmUp, measured));
+            Comparison.Round round = new Comparison.Round(
+                    labs.measure(warmUp, measured, NO_MOVES), other.measure(warmUp, measured, NO_MOVES));
             line(
-                    spec.commandLine().getErr(),
+                    err(),
                     "round %d: labs %s; %s %s",
                     number,
                     round.labs().summary(),
@@ -205,9 +195,9 @@ public final class BenchCommand implements Callable<Integer> {
         return new Comparison(against.label(), results);
     }
 
-    private static void printMoved(PrintWriter out, Map<Integer, Double> slowestByBucket, Set<Integer> moved) {
+    private void printMoved(Map<Integer, Double> slowestByBucket, Set<Integer> moved) {
         line(
-                out,
+                out(),
                 "slowest command to a moved bucket (%s): %.0f ms; to any other bucket: %.0f ms",
                 moved.stream().map(Object::toString).collect(Collectors.joining(", ")),
                 slowest(slowestByBucket, moved::contains),
@@ -222,9 +212,9 @@ public final class BenchCommand implements Callable<Integer> {
                 .orElse(0);
     }
 
-    private void print(PrintWriter out, LoadReport report) {
+    private void print(LoadReport report) {
         line(
-                out,
+                out(),
                 "%s with %d clients, %,d keys and values of %,d bytes; measured for %.0f s after %d s of warm-up",
                 report.workload(),
                 report.clients(),
@@ -233,7 +223,7 @@ public final class BenchCommand implements Callable<Integer> {
                 report.seconds(),
                 warmUp().toSeconds());
         line(
-                out,
+                out(),
                 "%,.0f operations/s   p50 %.2f ms   p99 %.2f ms   p99.9 %.2f ms   max %.2f ms   errors %,d",
                 report.operationsPerSecond(),
                 report.p50(),
@@ -244,7 +234,7 @@ public final class BenchCommand implements Callable<Integer> {
         List<Long> perSecond = report.perSecond();
         if (perSecond.size() >= 2 * COMPARED_SECONDS) {
             line(
-                    out,
+                    out(),
                     "first %d s: %,.0f operations/s; last %d s: %,.0f operations/s",
                     COMPARED_SECONDS,
                     mean(perSecond.subList(0, COMPARED_SECONDS)),
@@ -252,10 +242,10 @@ public final class BenchCommand implements Callable<Integer> {
                     mean(perSecond.subList(perSecond.size() - COMPARED_SECONDS, perSecond.size())));
         }
         if (report.moved() != null) {
-            printMoved(out, report.slowestByBucket(), report.moved());
+            printMoved(report.slowestByBucket(), report.moved());
         }
         if (report.firstError() != null) {
-            out.println("first error: " + report.firstError());
+            printLine("first error: " + report.firstError());
         }
     }
 
@@ -263,7 +253,7 @@ public final class BenchCommand implements Callable<Integer> {
         return numbers.stream().mapToLong(number -> number).average().orElse(0);
     }
 
-    private static void line(PrintWriter out, String format, Object... values) {
-        out.println(String.format(Locale.ROOT, format, values));
+    private static void line(PrintWriter writer, String format, Object... values) {
+        writer.println(String.format(Locale.ROOT, format, values));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.bench;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
@@ -71,16 +72,12 @@ final class BucketMover implements AutoCloseable {
     CompletableFuture<Set<Integer>> move(int count, Duration delay, Duration duration) {
         return CompletableFuture.supplyAsync(() -> {
             Set<Integer> moved = new TreeSet<>();
-            try {
-                Thread.sleep(delay.toMillis());
-                for (int i = 0; i < count; i++) {
-                    Thread.sleep(duration.toMillis() / (count + 1));
-                    int bucket = i % bucketCount();
-                    execute(ConfigCommands.move(bucket, nextGroup(queryLatest(), bucket)));
-                    moved.add(bucket);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            Uninterruptibles.sleepUninterruptibly(delay);
+            for (int i = 0; i < count; i++) {
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(duration.toMillis() / (count + 1)));
+                int bucket = i % bucketCount();
+                execute(ConfigCommands.move(bucket, nextGroup(queryLatest(), bucket)));
+                moved.add(bucket);
             }
             return moved;
         });

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,9 +60,9 @@ final class LoadGenerator {
 
     /**
      * Generates load for {@code warmUp} and then for {@code measured}. Of the warm-up, only errors are reported.
-     * Returns when all clients are idle.
+     * Returns when all clients are idle and the {@code moved} buckets of the report are known.
      */
-    LoadReport measure(Duration warmUp, Duration measured) {
+    LoadReport measure(Duration warmUp, Duration measured, CompletableFuture<Set<Integer>> moved) {
         long beginNanos = System.nanoTime() + warmUp.toNanos();
         Measurement measurement = new Measurement(beginNanos, (int) measured.toSeconds());
         runClients(
@@ -69,7 +70,7 @@ final class LoadGenerator {
                 client -> System.nanoTime() - measurement.endNanos < 0
                         ? workload.randomCommand(keysOf(client), ThreadLocalRandom.current(), value)
                         : null);
-        return measurement.report();
+        return measurement.report(moved.join());
     }
 
     private List<ByteString> keysOf(int client) {
@@ -88,7 +89,6 @@ final class LoadGenerator {
 
     private void runClient(
             int number, Measurement measurement, IntFunction<KvCommand> nextCommand, Runnable onFinished) {
-
         KvCommand command = nextCommand.apply(number);
         if (command == null) {
             onFinished.run();
@@ -138,7 +138,7 @@ final class LoadGenerator {
             return slowest;
         }
 
-        synchronized LoadReport report() {
+        synchronized LoadReport report(Set<Integer> moved) {
             double seconds = perSecond.length;
             return new LoadReport(
                     workload.kind().name().toLowerCase(Locale.ROOT),
@@ -156,7 +156,7 @@ final class LoadGenerator {
                     errors,
                     firstError,
                     workload.bucketCount() == 0 ? null : slowestByBucket(),
-                    null);
+                    moved);
         }
     }
 }

@@ -39,30 +39,8 @@ public record LoadReport(
         String firstError,
         Map<Integer, Double> slowestByBucket,
         Set<Integer> moved) {
-
     /** Throughput and 99th percentile in a few words. */
     String summary() {
         return String.format(Locale.ROOT, "%,.0f/s, p99 %.2f ms", operationsPerSecond, p99);
-    }
-
-    /** The same report for a measurement during which {@code buckets} were moved. */
-    public LoadReport withMovedBuckets(Set<Integer> buckets) {
-        return new LoadReport(
-                workload,
-                clients,
-                valueBytes,
-                keys,
-                seconds,
-                operations,
-                operationsPerSecond,
-                p50,
-                p99,
-                p999,
-                max,
-                perSecond,
-                errors,
-                firstError,
-                slowestByBucket,
-                buckets);
     }
 }

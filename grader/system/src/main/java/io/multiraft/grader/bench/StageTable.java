@@ -18,16 +18,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Shows how long the stages of the event loops take in the clients and in each server. */
-final class StageTable {
+record StageTable(LabClients clients, List<StatusQuery.ServerStatus> servers) {
     private static final int TIMEOUT_SECONDS = 5;
-
-    private final LabClients clients;
-    private final List<StatusQuery.ServerStatus> servers;
-
-    private StageTable(LabClients clients, List<StatusQuery.ServerStatus> servers) {
-        this.clients = clients;
-        this.servers = servers;
-    }
 
     /** Starts to measure in the clients and in all servers that are reachable. */
     static StageTable start(Destination target, LabClients clients) {

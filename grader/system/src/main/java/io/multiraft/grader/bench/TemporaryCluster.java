@@ -2,14 +2,12 @@
 package io.multiraft.grader.bench;
 
 import com.google.common.collect.Lists;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,12 +96,6 @@ final class TemporaryCluster implements AutoCloseable {
     @Override
     public synchronized void close() {
         processes.forEach(process -> process.destroyForcibly().onExit().join());
-        try {
-            if (Files.exists(folder)) {
-                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileAccess.deleteFolder(folder);
     }
 }

@@ -14,13 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A blocking client of the config servers, for the command line. It executes one command at a time. */
-public final class BlockingConfigClient implements AutoCloseable {
-    private final ClientHost<ConfigClient> clients;
-
-    private BlockingConfigClient(ClientHost<ConfigClient> clients) {
-        this.clients = clients;
-    }
-
+public record BlockingConfigClient(ClientHost<ConfigClient> clients) implements AutoCloseable {
     /**
      * Opens a client of {@code servers}.
      *

@@ -22,17 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A blocking client of the key-value store, for the command line. It executes one operation at a time. */
-public final class BlockingKvClient implements AutoCloseable {
+public record BlockingKvClient(ClientHost<KvClient> clients, Duration timeout) implements AutoCloseable {
     /** The client should give up by itself at the timeout. If it does not, the wait ends this much later. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
-
-    private final ClientHost<KvClient> clients;
-    private final Duration timeout;
-
-    private BlockingKvClient(ClientHost<KvClient> clients, Duration timeout) {
-        this.clients = clients;
-        this.timeout = timeout;
-    }
 
     /**
      * Starts {@code client}, and returns a blocking client that uses it.

@@ -3,12 +3,10 @@ package io.multiraft.grader.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -33,11 +31,7 @@ import java.util.TreeMap;
  * @param buckets number of buckets; null for a single group
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ClusterFile(
-        @JsonProperty("kv") List<String> kv,
-        @JsonProperty("config") List<String> config,
-        @JsonProperty("groups") SortedMap<Long, List<String>> groups,
-        @JsonProperty("buckets") Integer buckets) {
+public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, List<String>> groups, Integer buckets) {
     static final String FILE_NAME = "cluster.json";
 
     /** The number of the group in a cluster that is not sharded. */
@@ -177,10 +171,5 @@ public record ClusterFile(
 
     private static List<Address> parseAddresses(Path folder, List<String> texts) {
         return Addresses.parse(folder.resolve(FILE_NAME).toString(), String.join(",", texts));
-    }
-
-    /** Writes the file into {@code folder}. */
-    void writeTo(Path folder) {
-        Json.write(folder.resolve(FILE_NAME), this);
     }
 }

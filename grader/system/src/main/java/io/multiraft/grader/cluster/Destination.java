@@ -17,7 +17,6 @@ import java.util.Optional;
 
 /** The servers to which the clients of a key-value store connect. */
 public sealed interface Destination {
-
     /** The layers whose code these clients need. */
     List<Layer> layers();
 
@@ -41,7 +40,7 @@ public sealed interface Destination {
     record SingleGroup(List<Address> servers) implements Destination {
         @Override
         public List<Layer> layers() {
-            return ProcessLayers.KV_CLIENT;
+            return List.of(Layer.KV_CLIENT);
         }
 
         @Override
@@ -68,7 +67,7 @@ public sealed interface Destination {
     record Sharded(List<Address> configServers) implements Destination {
         @Override
         public List<Layer> layers() {
-            return ProcessLayers.SHARD_CLIENT;
+            return List.of(Layer.SHARD_CLIENT);
         }
 
         @Override

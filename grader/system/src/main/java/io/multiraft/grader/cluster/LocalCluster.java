@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -43,29 +44,17 @@ import java.util.stream.Stream;
  * shard-1-1 …    data directory of each server of a group, named by gid and id
  * kv-1 …         data directory of each server of a single group
  * </pre>
+ *
+ * @param configServers empty if the cluster is a single group
  */
-public final class LocalCluster {
+public record LocalCluster(
+        Path folder, List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
     private static final String HOST = "127.0.0.1";
     private static final String SERVER_DIRECTORY_PATTERN = "(kv|config)-\\d+|shard-\\d+-\\d+";
     private static final int CONFIG_SERVERS = 3;
     private static final int DEFAULT_GROUPS = 2;
     private static final int DEFAULT_REPLICAS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private final Path folder;
-
-    /** Empty if the cluster is a single group. */
-    private final List<Address> configServers;
-
-    private final SortedMap<Long, List<Address>> groups;
-    private final int buckets;
-
-    private LocalCluster(Path folder, List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
-        this.folder = folder;
-        this.configServers = configServers;
-        this.groups = groups;
-        this.buckets = buckets;
-    }
 
     /**
      * The requested properties of a cluster. An empty value is taken from the existing cluster. A new cluster uses the
@@ -202,11 +191,6 @@ public final class LocalCluster {
      * @param code implementations of {@link #layers}
      * @throws CannotRunException if a data directory or a port cannot be opened
      */
-    public void open(Implementations code, ForegroundServers foreground) {
-        open(code, foreground, Routes.DIRECT);
-    }
-
-    /** Like {@link #open(Implementations, ForegroundServers)}, with routes for all servers. */
     public void open(Implementations code, ForegroundServers foreground, Routes routes) {
         List<Group> all = allGroups(code);
         all.stream().flatMap(group -> group.directories().stream()).forEach(LocalCluster::requireKnownFormat);
@@ -229,7 +213,7 @@ public final class LocalCluster {
             ClusterFile file = isSharded()
                     ? ClusterFile.forShardedCluster(configServers, groups, buckets)
                     : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
-            file.writeTo(folder);
+            Json.write(folder.resolve(ClusterFile.FILE_NAME), file);
         }
     }
 

@@ -13,17 +13,11 @@ public final class ProcessLayers {
     /** Layers of a server of the key-value store. */
     public static final List<Layer> KV_SERVER = List.of(Layer.RAFT, Layer.KV);
 
-    /** Layers of a client of the key-value store. */
-    public static final List<Layer> KV_CLIENT = List.of(Layer.KV_CLIENT);
-
     /** Layers of a config server. */
     public static final List<Layer> CONFIG_SERVER = List.of(Layer.RAFT, Layer.KV, Layer.CONFIG);
 
     /** Layers of a server of the sharded store. */
     public static final List<Layer> SHARD_SERVER = List.of(Layer.RAFT, Layer.KV, Layer.SHARD);
-
-    /** Layers of a client of the sharded store. */
-    public static final List<Layer> SHARD_CLIENT = List.of(Layer.SHARD_CLIENT);
 
     /** Layers of a process that runs a whole sharded cluster. */
     public static final List<Layer> SHARDED_CLUSTER = List.of(Layer.RAFT, Layer.KV, Layer.CONFIG, Layer.SHARD);

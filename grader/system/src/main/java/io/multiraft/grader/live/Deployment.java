@@ -15,27 +15,15 @@ final class Deployment implements AutoCloseable {
     private final Links links;
     private final List<ProcessGroup> groups = new ArrayList<>();
 
-    /** Creates the process of a server. */
-    interface ProcessFactory {
-        /**
-         * Creates the process of the server {@code name}, without starting it.
-         *
-         * @param group the group of the server
-         * @param links the links through which it communicates
-         */
-        ServerProcess create(String name, ProcessGroup group, Links links);
-    }
-
     /**
      * Creates all servers, without starting them.
      *
      * @param groups names of the servers of each group, by the name of the group; the iteration order must be the same
      *     in each run
      */
-    Deployment(Map<String, List<String>> groups, ProcessFactory processFactory) {
+    Deployment(Map<String, List<String>> groups, ServerProcessFactory factory) {
         links = new Links(groups.values().stream().flatMap(List::stream).toList());
-        groups.forEach((name, servers) -> this.groups.add(new ProcessGroup(
-                name, servers, links, (server, group) -> processFactory.create(server, group, links))));
+        groups.forEach((name, servers) -> this.groups.add(new ProcessGroup(name, servers, links, factory)));
     }
 
     /** The network links. */
@@ -65,33 +53,25 @@ final class Deployment implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts all servers and waits like {@link #awaitReady(List, long)}. */
-    Optional<String> start(long timeoutSeconds) {
-        groups.forEach(ProcessGroup::start);
-        return awaitReady(timeoutSeconds);
-    }
-
-    /** Waits for all servers like {@link #awaitReady(List, long)}. */
-    Optional<String> awaitReady(long timeoutSeconds) {
-        return awaitReady(serverNames(), timeoutSeconds);
+    /** Waits for all servers like {@link #awaitReady(List)}. */
+    Optional<String> awaitReady() {
+        return awaitReady(serverNames());
     }
 
     /**
      * Waits until {@code servers} are ready. Returns the error message if a server has exited instead.
      *
-     * @throws NotReadyException if a server is still running after {@code timeoutSeconds}, but not ready
+     * @throws NotReadyException if a server is still running after {@link LiveRun#TIMEOUT_SECONDS}, but not ready
      */
-    Optional<String> awaitReady(List<String> servers, long timeoutSeconds) {
-        return groups.stream()
-                .flatMap(
-                        group -> group
-                                .awaitReady(
-                                        group.serverNames().stream()
-                                                .filter(servers::contains)
-                                                .toList(),
-                                        timeoutSeconds)
-                                .stream())
-                .findFirst();
+    Optional<String> awaitReady(List<String> servers) {
+        for (ProcessGroup group : groups) {
+            Optional<String> problem = group.awaitReady(
+                    group.serverNames().stream().filter(servers::contains).toList());
+            if (problem.isPresent()) {
+                return problem;
+            }
+        }
+        return Optional.empty();
     }
 
     /** The error message of a server that has exited without having been killed, if there is one. */

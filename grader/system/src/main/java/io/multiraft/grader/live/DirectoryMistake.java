@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
@@ -23,27 +21,11 @@ import java.util.Optional;
  * that has missed the latest writes. If the two formed a majority, these writes would be lost. When the server has been
  * refused, it gets its own directory back.
  */
-final class DirectoryMistake {
+record DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder, EventLog eventLog) {
     /** Long enough for an election, if the two servers could hold one. */
     private static final long ALONE_MILLIS = 1_500;
 
     private static final String FOREIGN = "foreign";
-
-    private final LiveFault fault;
-    private final Deployment deployment;
-    private final ProcessGroup group;
-    private final RunFolder folder;
-    private final EventLog eventLog;
-    private final long timeoutSeconds;
-
-    DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder, EventLog eventLog, long timeoutSeconds) {
-        this.fault = fault;
-        this.deployment = deployment;
-        this.group = deployment.group(fault.group());
-        this.folder = folder;
-        this.eventLog = eventLog;
-        this.timeoutSeconds = timeoutSeconds;
-    }
 
     /**
      * Makes the mistake and corrects it. All servers must be running.
@@ -52,12 +34,12 @@ final class DirectoryMistake {
      * @throws NotReadyException if the server is not refused in time
      */
     Optional<String> run() throws InterruptedException {
+        ProcessGroup group = deployment.group(fault.group());
         List<String> names = ProcessGroup.shuffled(group.serverNames(), fault.seed());
         String lagging = names.get(0);
         String victim = names.get(1);
         List<String> others = names.subList(2, names.size());
-        ServerStatus status =
-                group.awaitAdmitted(timeoutSeconds).get(group.serverNames().indexOf(victim));
+        ServerStatus status = group.awaitAdmitted().get(group.serverNames().indexOf(victim));
 
         eventLog.append("kill -9 server " + lagging + ", so that it misses writes");
         group.process(lagging).kill();
@@ -72,31 +54,29 @@ final class DirectoryMistake {
         }
         eventLog.append("kill -9 the rest of its group; restart " + lagging + ", and " + victim + " with "
                 + (isWipe ? "an empty directory" : "the directory of another cluster"));
-        Optional<String> problem = awaitRefusal(victim, lagging, others);
+        Optional<String> problem = awaitRefusal(group, victim, lagging, others);
         if (problem.isPresent()) {
             return problem;
         }
 
         eventLog.append("server " + victim + " was refused; it gets its own directory back");
-        delete(directory);
+        RunFolder.delete(directory);
         move(original, directory);
         group.process(victim).start();
-        return group.awaitReady(names, timeoutSeconds);
+        return group.awaitReady(names);
     }
 
-    private Optional<String> awaitRefusal(String victim, String lagging, List<String> others)
+    private Optional<String> awaitRefusal(ProcessGroup group, String victim, String lagging, List<String> others)
             throws InterruptedException {
         group.process(victim).start();
         group.process(lagging).start();
-        Optional<String> problem = group.awaitReady(List.of(lagging), timeoutSeconds);
-        if (group.process(victim).awaitReady(timeoutSeconds).isEmpty()) {
+        Optional<String> problem = group.awaitReady(List.of(lagging));
+        if (group.process(victim).awaitReady().isEmpty()) {
             Thread.sleep(ALONE_MILLIS);
         }
         others.forEach(name -> group.process(name).start());
-        return problem.or(() -> group.awaitReady(others, timeoutSeconds))
-                .or(() -> group.process(victim)
-                        .awaitRefusal(timeoutSeconds)
-                        .map(exit -> "Server " + victim + ", " + exit));
+        return problem.or(() -> group.awaitReady(others))
+                .or(() -> group.process(victim).awaitRefusal());
     }
 
     /** Creates the directory that the server would have in a new cluster at the same addresses. */
@@ -125,14 +105,6 @@ final class DirectoryMistake {
             Files.move(from, to);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot rename " + from, e);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try {
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 }

@@ -13,10 +13,7 @@ import java.util.Locale;
 final class EventLog {
     private final PrintWriter out;
     private final long begin = System.nanoTime();
-    private final List<Entry> entries = new ArrayList<>();
-
-    /** An event and the time since the start of the run. */
-    private record Entry(long micros, String text) {}
+    private final List<String> lines = new ArrayList<>();
 
     /** Creates an empty log. The run starts now. */
     EventLog(PrintWriter out) {
@@ -30,23 +27,14 @@ final class EventLog {
 
     /** Adds and prints an event. */
     synchronized void append(String text) {
-        Entry entry = new Entry(nowMicros(), text);
-        entries.add(entry);
-        out.println(format(entry));
+        String line = String.format(Locale.ROOT, "%7.2f s  %s", nowMicros() / 1e6, text);
+        lines.add(line);
+        out.println(line);
         out.flush();
     }
 
     /** All events so far, one per line. */
     synchronized List<String> lines() {
-        return entries.stream().map(EventLog::format).toList();
-    }
-
-    private static String format(Entry entry) {
-        return formatSeconds(entry.micros()) + "  " + entry.text();
-    }
-
-    /** The time, padded so that all lines are aligned. */
-    private static String formatSeconds(long micros) {
-        return String.format(Locale.ROOT, "%7.2f s", micros / 1e6);
+        return List.copyOf(lines);
     }
 }

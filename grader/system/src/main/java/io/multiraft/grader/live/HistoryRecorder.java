@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.kv.KvResult;
@@ -90,11 +89,6 @@ final class HistoryRecorder {
             eventLog.append(found.property() + " is violated: " + found.getMessage());
         }
         stop.countDown();
-    }
-
-    /** Reports a violation of {@code property} and ends the run; only the first violation is kept. */
-    void reportViolation(Property property, String facts) {
-        reportViolation(new Violation(property, facts));
     }
 
     /** The first violation, if there was one. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.live;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.sim.SimRandom;
@@ -31,6 +32,9 @@ import java.util.stream.IntStream;
  * {@link RecoveryChecker}.
  */
 final class KvClients implements AutoCloseable {
+    /** Number of the clients that send random commands. */
+    static final int COUNT = 8;
+
     /** Id of the random stream of clients, see {@link SimRandom#of}. */
     private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
 
@@ -48,21 +52,19 @@ final class KvClients implements AutoCloseable {
     private final HistoryRecorder recorder;
     private final EventLog eventLog;
     private final long seed;
-    private final int count;
     private final int keyCount;
     private final ClientHost<KvClient> clients;
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** Creates {@code count} clients of {@code system}, which send nothing yet. */
-    KvClients(LiveSystem system, int count, long seed, HistoryRecorder recorder, EventLog eventLog) {
+    /** Creates the clients of {@code system}, which send nothing yet. */
+    KvClients(LiveSystem system, long seed, HistoryRecorder recorder, EventLog eventLog) {
         this.recorder = recorder;
         this.eventLog = eventLog;
         this.seed = seed;
-        this.count = count;
         this.keyCount = system.keyCount();
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(COMMAND_TIMEOUT);
-        List<KvClient> all = IntStream.rangeClosed(0, count)
+        List<KvClient> all = IntStream.rangeClosed(0, COUNT)
                 .mapToObj(number -> system.createClient(options))
                 .toList();
         try {
@@ -74,7 +76,7 @@ final class KvClients implements AutoCloseable {
 
     /** Starts to send commands. */
     void start() {
-        for (int number = 1; number <= count; number++) {
+        for (int number = 1; number <= COUNT; number++) {
             ClientLoop loop = new ClientLoop(number);
             Thread thread = new Thread(loop::run, "client " + number);
             thread.setDaemon(true);
@@ -109,15 +111,15 @@ final class KvClients implements AutoCloseable {
             Throwable cause = e.getCause().getCause() == null
                     ? e.getCause()
                     : e.getCause().getCause();
-            recorder.reportViolation(
+            recorder.reportViolation(new Violation(
                     Property.CRASH,
                     "Client " + number + " has failed: " + cause + CodeUnderTest.place(List.of(cause.getStackTrace()))
-                            + ".");
+                            + "."));
         } catch (TimeoutException e) {
-            recorder.reportViolation(
+            recorder.reportViolation(new Violation(
                     Property.LIVENESS,
                     "Client " + number + " has to give up a command after " + COMMAND_TIMEOUT.toSeconds()
-                            + " s, but has not returned " + GRACE_PERIOD_SECONDS + " s later.");
+                            + " s, but has not returned " + GRACE_PERIOD_SECONDS + " s later."));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -26,7 +26,6 @@ final class LiveFaultInjector {
     private final Deployment deployment;
     private final RunFolder folder;
     private final EventLog eventLog;
-    private final long restartTimeoutSeconds;
     private final CountDownLatch stop;
     private final Map<String, Long> counts = new LinkedHashMap<>();
 
@@ -41,19 +40,12 @@ final class LiveFaultInjector {
     /**
      * Prepares the injection; {@link #run} starts it.
      *
-     * @param restartTimeoutSeconds how long a restarted server may take until it is ready
      * @param stop a latch that ends the injection when it is counted down
      */
-    LiveFaultInjector(
-            Deployment deployment,
-            RunFolder folder,
-            EventLog eventLog,
-            long restartTimeoutSeconds,
-            CountDownLatch stop) {
+    LiveFaultInjector(Deployment deployment, RunFolder folder, EventLog eventLog, CountDownLatch stop) {
         this.deployment = deployment;
         this.folder = folder;
         this.eventLog = eventLog;
-        this.restartTimeoutSeconds = restartTimeoutSeconds;
         this.stop = stop;
         for (Kind kind : Kind.values()) {
             counts.put(kind.label(), 0L);
@@ -91,7 +83,7 @@ final class LiveFaultInjector {
                 return exit;
             }
             counts.merge(first.kind().label(), 1L, Long::sum);
-            return new DirectoryMistake(first, deployment, folder, eventLog, restartTimeoutSeconds).run();
+            return new DirectoryMistake(first, deployment, folder, eventLog).run();
         }
         episode.faults()
                 .forEach(fault -> pendingActions.add(new ScheduledAction(fault.startMillis(), () -> inject(fault))));
@@ -106,7 +98,7 @@ final class LiveFaultInjector {
             }
             next.action().run();
         }
-        Optional<String> problem = deployment.awaitReady(killedServers, restartTimeoutSeconds);
+        Optional<String> problem = deployment.awaitReady(killedServers);
         if (problem.isEmpty() && !killedServers.isEmpty()) {
             eventLog.append((killedServers.size() == 1 ? "restarted server " : "restarted servers ")
                     + String.join(", ", killedServers));
@@ -261,11 +253,5 @@ final class LiveFaultInjector {
             eventLog.append("healed the links of server " + target
                     + (losesData ? "; the data that was held back is lost" : ""));
         });
-    }
-
-    /** Ends all faults that are still active. */
-    void healAll() {
-        pendingActions.clear();
-        deployment.healAll();
     }
 }

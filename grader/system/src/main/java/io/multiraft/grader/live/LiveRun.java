@@ -21,10 +21,8 @@ import java.util.concurrent.locks.LockSupport;
  * limited time, and stops all processes that it has started.
  */
 public final class LiveRun {
-    private static final int CLIENTS = 8;
-
     /** How long each phase of a run may take, for example the start of a process; long enough for slow machines. */
-    private static final long TIMEOUT_SECONDS = 300;
+    static final long TIMEOUT_SECONDS = 300;
 
     /** A run is aborted after {@code RUN_LIMIT_FACTOR * planned seconds + RUN_LIMIT_EXTRA_SECONDS} seconds. */
     private static final long RUN_LIMIT_FACTOR = 10;
@@ -60,7 +58,7 @@ public final class LiveRun {
         this.recorder = new HistoryRecorder(eventLog, stop);
         this.system = new LiveSystem(isSharded, code, setup, schedule, folder, eventLog, recorder);
         this.deployment = system.deployment();
-        this.faultInjector = new LiveFaultInjector(deployment, folder, eventLog, TIMEOUT_SECONDS, stop);
+        this.faultInjector = new LiveFaultInjector(deployment, folder, eventLog, stop);
     }
 
     /**
@@ -82,8 +80,8 @@ public final class LiveRun {
         long limitSeconds = RUN_LIMIT_FACTOR * setup.seconds() + RUN_LIMIT_EXTRA_SECONDS;
         CompletableFuture<Void> interruption = CompletableFuture.runAsync(
                 Thread.currentThread()::interrupt, CompletableFuture.delayedExecutor(limitSeconds, TimeUnit.SECONDS));
-        try (KvClients clients = new KvClients(system, CLIENTS, setup.seed(), recorder, eventLog)) {
-            RecoveryChecker recoveryCheck = new RecoveryChecker(deployment, clients, recorder, TIMEOUT_SECONDS);
+        try (KvClients clients = new KvClients(system, setup.seed(), recorder, eventLog)) {
+            RecoveryChecker recoveryCheck = new RecoveryChecker(deployment, clients, recorder);
             try {
                 runSchedule(clients, recoveryCheck);
             } catch (Violation e) {
@@ -93,7 +91,7 @@ public final class LiveRun {
                 inconclusiveReason = Optional.of(e.getMessage());
             }
             stop(clients);
-            return closeAndReport(recoveryCheck.historyVerdict());
+            return closeAndReport(recorder.historyChecker().verdict());
         } catch (InterruptedException e) {
             throw new IllegalStateException(
                     "the run was interrupted before its end; its limit is " + limitSeconds + " s, and its files are in "
@@ -111,23 +109,24 @@ public final class LiveRun {
         if (!ServerProcess.CAN_PAUSE) {
             eventLog.append("pausing a process is not possible on Windows; the run has no such faults");
         }
-        requireNoProblem(deployment.start(TIMEOUT_SECONDS));
-        system.joinAllGroups();
+        deployment.groups().forEach(ProcessGroup::start);
+        requireNoProblem(deployment.awaitReady());
+        system.reconfigurer().ifPresent(Reconfigurer::joinAll);
         recoveryCheck.awaitAvailable();
         eventLog.append("servers " + String.join(", ", deployment.serverNames()) + " are ready, " + describeLeaders()
-                + "; starting " + CLIENTS + " clients");
+                + "; starting " + KvClients.COUNT + " clients");
         areClientsRunning = true;
         recorder.clientsStarted();
         clients.start();
-        system.startReconfiguring();
+        system.reconfigurer().ifPresent(Reconfigurer::start);
         requireNoProblem(faultInjector.run(schedule));
         requireNoProblem(deployment.unexpectedExit());
-        faultInjector.healAll();
-        requireNoProblem(deployment.awaitReady(TIMEOUT_SECONDS));
+        deployment.healAll();
+        requireNoProblem(deployment.awaitReady());
         eventLog.append("all faults are healed: all servers run and all links work");
         stop(clients);
         if (recorder.violation().isEmpty()) {
-            system.settle(TIMEOUT_SECONDS);
+            system.settle();
             recoveryCheck.checkAllKeys();
             recoveryCheck.awaitAllCaughtUp();
         }
@@ -136,7 +135,9 @@ public final class LiveRun {
     private void stop(KvClients clients) throws InterruptedException {
         if (areClientsRunning) {
             areClientsRunning = false;
-            system.stopReconfiguring();
+            if (system.reconfigurer().isPresent()) {
+                system.reconfigurer().get().stop();
+            }
             clients.stop();
             recorder.clientsStopped();
         }
@@ -185,9 +186,10 @@ public final class LiveRun {
         LiveReport report = createReport(outcome, failure);
         system.close();
         if (passed) {
-            folder.delete();
+            RunFolder.delete(folder.path());
         } else {
-            saveEventsAndHistory(verdict);
+            folder.save(eventLog);
+            folder.save(recorder.historyChecker().history(), verdict);
         }
         return report;
     }
@@ -203,16 +205,11 @@ public final class LiveRun {
                 recorder.historyChecker().completedCount(),
                 recorder.gaveUpCount(),
                 faultInjector.counts(),
-                system.reconfigurationCounts().isEmpty() ? null : system.reconfigurationCounts(),
+                system.reconfigurer().map(Reconfigurer::counts).orElse(null),
                 recorder.longestUnavailabilityMicros() / 1e6,
                 recorder.longestUnavailabilityStartMicros() / 1e6,
                 outcome,
                 failure);
-    }
-
-    private void saveEventsAndHistory(Verdict<KvModel.Input, KvModel.Output> verdict) {
-        folder.save(eventLog);
-        folder.save(recorder.historyChecker().history(), verdict);
     }
 
     /**

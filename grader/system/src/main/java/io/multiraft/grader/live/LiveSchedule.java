@@ -6,6 +6,7 @@ import io.multiraft.grader.live.LiveFault.Kind;
 import io.multiraft.grader.live.LiveFault.Target;
 import io.multiraft.grader.sim.SimRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,7 @@ import java.util.Map;
  *     have been down need snapshots
  * @param episodes the episodes, in their order
  */
-public record LiveSchedule(
-        @JsonProperty("seed") long seed,
-        @JsonProperty("seconds") int seconds,
-        @JsonProperty("compactAfterBytes") long compactAfterBytes,
-        @JsonProperty("episodes") List<Episode> episodes) {
-
+public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<Episode> episodes) {
     /**
      * A fault, or several that overlap.
      *
@@ -36,7 +32,6 @@ public record LiveSchedule(
     public record Episode(
             @JsonProperty("gapMillis") long gapMillis,
             @JsonProperty("faults") List<LiveFault> faults) {
-
         public Episode {
             faults = List.copyOf(faults);
         }
@@ -184,9 +179,7 @@ public record LiveSchedule(
     private static <T> List<T> shuffled(List<T> items, SimRandom random) {
         List<T> shuffled = new ArrayList<>(items);
         for (int i = shuffled.size() - 1; i > 0; i--) {
-            int other = random.nextInt(i + 1);
-            T item = shuffled.set(i, shuffled.get(other));
-            shuffled.set(other, item);
+            Collections.swap(shuffled, i, random.nextInt(i + 1));
         }
         return shuffled;
     }

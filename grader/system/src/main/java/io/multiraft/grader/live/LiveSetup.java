@@ -22,9 +22,4 @@ public record LiveSetup(
         int seconds,
         List<String> labCommand,
         ImplementationChoice layerChoice,
-        Map<String, String> layerLabels) {
-
-    public LiveSetup {
-        labCommand = List.copyOf(labCommand);
-    }
-}
+        Map<String, String> layerLabels) {}

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
+
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
 import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.node.Address;
@@ -32,8 +32,8 @@ import java.util.stream.LongStream;
  * sharded store changes during the run.
  */
 final class LiveSystem implements AutoCloseable {
-    private static final String KV = "kv";
-    private static final String CONFIG = "config";
+    static final String KV = "kv";
+    static final String CONFIG = "config";
     private static final int SERVERS_PER_GROUP = 3;
     private static final int SHARD_GROUPS = 3;
     private static final long POLL_INTERVAL_MILLIS = 200;
@@ -43,7 +43,6 @@ final class LiveSystem implements AutoCloseable {
     private final Deployment deployment;
     private final Destination destination;
 
-    /** Changes the configuration; empty if the system has none. */
     private final Optional<Reconfigurer> reconfigurer;
 
     /**
@@ -63,16 +62,7 @@ final class LiveSystem implements AutoCloseable {
         this.code = code;
         this.eventLog = eventLog;
         Map<String, List<String>> groups = serversByGroup(isSharded);
-        ServerProcessFactory processes = new ServerProcessFactory(setup, schedule, folder);
-        deployment = new Deployment(
-                groups,
-                (name, group, links) -> processes.create(
-                        name,
-                        arguments(group.name(), links),
-                        layers(group.name()),
-                        group,
-                        peers(group, groups),
-                        links));
+        deployment = new Deployment(groups, new ServerProcessFactory(setup, schedule, folder, groups));
         if (isSharded) {
             List<Address> configServers = deployment.addresses(groups.get(CONFIG));
             SortedMap<Long, List<Address>> addresses = new TreeMap<>();
@@ -112,37 +102,6 @@ final class LiveSystem implements AutoCloseable {
                 .toList();
     }
 
-    // ---- processes ------------------------------------------------------------------------------------------------
-
-    /** Arguments of {@code ./lab} that select the kind of server. */
-    private static List<String> arguments(String group, Links links) {
-        return switch (group) {
-            case KV, CONFIG -> List.of("server", group);
-            default -> {
-                String configServers = ServerProcessFactory.addresses(serverNames("c"), links);
-                yield List.of("server", "shard", "--gid", group, "--config", configServers);
-            }
-        };
-    }
-
-    private static List<Layer> layers(String group) {
-        return switch (group) {
-            case KV -> ProcessLayers.KV_SERVER;
-            case CONFIG -> ProcessLayers.CONFIG_SERVER;
-            default -> ProcessLayers.SHARD_SERVER;
-        };
-    }
-
-    /**
-     * The servers to which the members of {@code group} connect: all servers if the group owns buckets, otherwise only
-     * its own members.
-     */
-    private static List<String> peers(ProcessGroup group, Map<String, List<String>> groups) {
-        return layers(group.name()).equals(ProcessLayers.SHARD_SERVER)
-                ? groups.values().stream().flatMap(List::stream).toList()
-                : groups.get(group.name());
-    }
-
     /** The servers of the system. */
     Deployment deployment() {
         return deployment;
@@ -165,54 +124,30 @@ final class LiveSystem implements AutoCloseable {
 
     // ---- configuration --------------------------------------------------------------------------------------------
 
-    /**
-     * Adds all groups to the configuration, if the system has one, so that clients can use the system. To be called
-     * when all servers are ready. Throws a {@link Violation} if no config server replies.
-     */
-    void joinAllGroups() throws InterruptedException {
-        if (reconfigurer.isPresent()) {
-            reconfigurer.get().joinAll();
-        }
-    }
-
-    /** Starts changing the configuration at random, if the system has one. */
-    void startReconfiguring() {
-        reconfigurer.ifPresent(Reconfigurer::start);
-    }
-
-    /** Stops changing the configuration, and waits until the current change has ended. */
-    void stopReconfiguring() throws InterruptedException {
-        if (reconfigurer.isPresent()) {
-            reconfigurer.get().stop();
-        }
-    }
-
-    /** See {@link Reconfigurer#counts}; empty if the system has no configuration. */
-    Map<String, Long> reconfigurationCounts() {
-        return reconfigurer.map(Reconfigurer::counts).orElse(Map.of());
+    /** Changes the configuration; empty if the system has none. */
+    Optional<Reconfigurer> reconfigurer() {
+        return reconfigurer;
     }
 
     /**
      * Adds all groups to the configuration, and waits until every transfer and deletion has finished. Throws a {@link
      * Violation} if this takes too long. To be called when all faults are healed and all clients have stopped.
-     *
-     * @param timeoutSeconds time limit for the transfers and deletions
      */
-    void settle(long timeoutSeconds) throws InterruptedException {
+    void settle() throws InterruptedException {
         if (destination instanceof Destination.Sharded sharded) {
-            joinAllGroups();
-            awaitSettled(sharded.configServers(), timeoutSeconds);
+            reconfigurer.orElseThrow().joinAll();
+            awaitSettled(sharded.configServers());
         }
     }
 
-    private void awaitSettled(List<Address> configServers, long timeoutSeconds) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    private void awaitSettled(List<Address> configServers) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         ShardedStatusQuery.ClusterStatus cluster = ShardedStatusQuery.query(configServers);
         while (!cluster.isSettled()) {
             if (System.nanoTime() > deadlineNanos) {
                 throw new Violation(
                         Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + timeoutSeconds
+                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
                                 + " s, and the configuration has not changed, but a group has not reached the latest"
                                 + " version, or a transfer or deletion has not finished: " + describe(cluster) + ".");
             }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
+
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
@@ -13,7 +15,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /** The server processes of one Raft group. */
 final class ProcessGroup implements AutoCloseable {
@@ -32,17 +33,12 @@ final class ProcessGroup implements AutoCloseable {
      * @param name name of the group
      * @param serverNames names of its servers, in the order of their ids
      * @param links the links through which the servers are reached
-     * @param processFactory a function that creates the process of a server from its name and its group
      */
-    ProcessGroup(
-            String name,
-            List<String> serverNames,
-            Links links,
-            BiFunction<String, ProcessGroup, ServerProcess> processFactory) {
+    ProcessGroup(String name, List<String> serverNames, Links links, ServerProcessFactory factory) {
         this.name = name;
         this.serverNames = List.copyOf(serverNames);
         this.links = links;
-        serverNames.forEach(server -> processes.put(server, processFactory.apply(server, this)));
+        serverNames.forEach(server -> processes.put(server, factory.create(server, this, links)));
     }
 
     /** The name of the group. */
@@ -72,14 +68,10 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     /** Waits until {@code servers} are ready. Returns the error message if one has exited instead. */
-    Optional<String> awaitReady(List<String> servers, long timeoutSeconds) {
-        for (String name : servers) {
-            Optional<String> problem = process(name).awaitReady(timeoutSeconds);
-            if (problem.isPresent()) {
-                return Optional.of("Server " + name + ", " + problem.get());
-            }
-        }
-        return Optional.empty();
+    Optional<String> awaitReady(List<String> servers) {
+        return servers.stream()
+                .flatMap(name -> process(name).awaitReady().stream())
+                .findFirst();
     }
 
     /** Pauses the process with SIGSTOP. */
@@ -96,12 +88,9 @@ final class ProcessGroup implements AutoCloseable {
 
     /** The leader with the highest term among the running servers, if there is one. */
     Optional<String> leader() {
-        List<String> runningServers = new ArrayList<>();
-        for (String name : serverNames()) {
-            if (process(name).isAlive() && !paused.contains(name) && addresses.containsKey(name)) {
-                runningServers.add(name);
-            }
-        }
+        List<String> runningServers = serverNames.stream()
+                .filter(name -> process(name).isAlive() && !paused.contains(name) && addresses.containsKey(name))
+                .toList();
         String leader = StatusQuery.query(
                         runningServers.stream().map(addresses::get).toList())
                 .leader();
@@ -119,15 +108,15 @@ final class ProcessGroup implements AutoCloseable {
     /**
      * Waits until all servers reply as members of their group, and returns their status.
      *
-     * @throws NotReadyException if that takes longer than {@code timeoutSeconds}
+     * @throws NotReadyException if that takes longer than {@link LiveRun#TIMEOUT_SECONDS}
      */
-    List<StatusQuery.ServerStatus> awaitAdmitted(long timeoutSeconds) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    List<StatusQuery.ServerStatus> awaitAdmitted() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         List<StatusQuery.ServerStatus> servers = status();
         while (!servers.stream().allMatch(server -> server.cluster() != null)) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new NotReadyException("The servers " + String.join(", ", serverNames)
-                        + " have not all become members of their group within " + timeoutSeconds + " s.");
+                        + " have not all become members of their group within " + TIMEOUT_SECONDS + " s.");
             }
             Thread.sleep(POLL_INTERVAL_MILLIS);
             servers = status();
@@ -138,7 +127,7 @@ final class ProcessGroup implements AutoCloseable {
     /** The error message of a server that has exited without having been killed, if there is one. */
     Optional<String> unexpectedExit() {
         return serverNames().stream()
-                .flatMap(name -> process(name).unexpectedExit().map(exit -> "Server " + name + ", " + exit).stream())
+                .flatMap(name -> process(name).unexpectedExit().stream())
                 .findFirst();
     }
 

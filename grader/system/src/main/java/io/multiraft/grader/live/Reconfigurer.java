@@ -112,7 +112,8 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     /**
-     * Adds all groups that are not in the configuration. Must not be called between {@link #start} and {@link #stop}.
+     * Adds all groups that are not in the configuration. Throws a {@link Violation} if no config server replies.
+     * Must not be called between {@link #start} and {@link #stop}.
      */
     void joinAll() {
         queryLatest();

@@ -1,43 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
+
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.history.KvModel;
-import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.kv.KvResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Checks that the system replies before the first fault, and that it recovers after the last one without losing an
  * acknowledged write.
+ *
+ * @param recorder the recorder of the commands of all clients
  */
-final class RecoveryChecker {
+record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder recorder) {
     private static final long POLL_INTERVAL_MILLIS = 100;
 
     private static final String FIRST_KEY = "k0.0";
-
-    private final Deployment deployment;
-    private final KvClients clients;
-    private final HistoryRecorder recorder;
-    private final long timeoutSeconds;
-
-    /**
-     * Prepares the checks.
-     *
-     * @param recorder the recorder of the commands of all clients
-     * @param timeoutSeconds how long the system may take to reply, and a server to catch up
-     */
-    RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder recorder, long timeoutSeconds) {
-        this.deployment = deployment;
-        this.clients = clients;
-        this.recorder = recorder;
-        this.timeoutSeconds = timeoutSeconds;
-    }
 
     /** Waits until the system replies to a read; throws a {@link Violation} if it does not. */
     void awaitAvailable() throws InterruptedException {
@@ -55,7 +40,7 @@ final class RecoveryChecker {
     }
 
     private Optional<String> awaitValue(String key) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Optional<KvResult> result = clients.read(key);
         while (result.isEmpty()) {
             recorder.violation().ifPresent(found -> {
@@ -64,8 +49,12 @@ final class RecoveryChecker {
             if (System.nanoTime() > deadlineNanos) {
                 throw new Violation(
                         Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + timeoutSeconds
-                                + " s, but no server replies to a read: " + describeDeployment() + ".");
+                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
+                                + " s, but no server replies to a read: "
+                                + deployment.groups().stream()
+                                        .map(RecoveryChecker::describe)
+                                        .collect(Collectors.joining("; "))
+                                + ".");
             }
             Thread.sleep(POLL_INTERVAL_MILLIS);
             result = clients.read(key);
@@ -84,12 +73,12 @@ final class RecoveryChecker {
     }
 
     private void awaitAllCaughtUp(ProcessGroup group) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!haveCaughtUp(group.status())) {
             if (System.nanoTime() > deadlineNanos) {
                 throw new Violation(
                         Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + timeoutSeconds
+                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
                                 + " s, but a server has not applied all committed entries: " + describe(group) + ".");
             }
             Thread.sleep(POLL_INTERVAL_MILLIS);
@@ -107,15 +96,8 @@ final class RecoveryChecker {
         return servers.stream().allMatch(each -> each.lastApplied() >= committed);
     }
 
-    private String describeDeployment() {
-        return String.join(
-                "; ",
-                deployment.groups().stream().map(RecoveryChecker::describe).toList());
-    }
-
     private static String describe(ProcessGroup group) {
-        return String.join(
-                "; ", group.status().stream().map(RecoveryChecker::describe).toList());
+        return group.status().stream().map(RecoveryChecker::describe).collect(Collectors.joining("; "));
     }
 
     private static String describe(StatusQuery.ServerStatus status) {
@@ -124,10 +106,5 @@ final class RecoveryChecker {
                         + status.firstIndex() + ".." + status.lastIndex() + ", committed " + status.commitIndex()
                         + ", applied " + status.lastApplied()
                 : status.address() + " does not reply";
-    }
-
-    /** Checks whether the whole history is linearizable. */
-    Verdict<KvModel.Input, KvModel.Output> historyVerdict() {
-        return recorder.historyChecker().verdict();
     }
 }

@@ -23,14 +23,8 @@ import java.time.format.DateTimeFormatter;
  * The folder of a run. It contains the data directories and logs of the servers, and is kept for analysis unless the
  * run passes.
  */
-final class RunFolder {
+record RunFolder(Path path) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
-
-    private final Path path;
-
-    private RunFolder(Path path) {
-        this.path = path;
-    }
 
     /** Creates a new folder in {@code parent}. */
     static RunFolder createIn(Path parent, String name) {
@@ -41,11 +35,6 @@ final class RunFolder {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write in " + parent, e);
         }
-    }
-
-    /** The path of the folder. */
-    Path path() {
-        return path;
     }
 
     /** The file for the output of a server. */
@@ -93,12 +82,12 @@ final class RunFolder {
         }
     }
 
-    /** Deletes the folder and everything in it. */
-    void delete() {
+    /** Deletes the folder of a run or a data directory, and everything in it. */
+    static void delete(Path folder) {
         try {
-            MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + path, e);
+            throw new UncheckedIOException("cannot delete " + folder, e);
         }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
+
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.BufferedReader;
 import java.io.File;
@@ -80,18 +82,18 @@ final class ServerProcess {
     /**
      * Waits until the server is ready.
      *
-     * @return exit code and error message if the process has exited instead; empty if the server is ready
-     * @throws NotReadyException if neither has happened after {@code timeoutSeconds}, or if the thread is interrupted
+     * @return name, exit code and error message if the process has exited instead; empty if the server is ready
+     * @throws NotReadyException if neither has happened after {@link LiveRun#TIMEOUT_SECONDS}, or if the thread is interrupted
      */
-    Optional<String> awaitReady(long timeoutSeconds) {
+    Optional<String> awaitReady() {
         Incarnation current = incarnation.orElseThrow();
         try {
-            return current.ready.get(timeoutSeconds, TimeUnit.SECONDS)
+            return current.ready.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     ? Optional.empty()
                     : Optional.of(current.describeExit());
         } catch (TimeoutException e) {
             throw new NotReadyException(
-                    "Server " + name + " has been running for " + timeoutSeconds + " s, but is not ready.");
+                    "Server " + name + " has been running for " + TIMEOUT_SECONDS + " s, but is not ready.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NotReadyException("The run was interrupted before server " + name + " was ready.");
@@ -103,18 +105,18 @@ final class ServerProcess {
     /**
      * Waits until the server exits because its data directory is refused.
      *
-     * @return exit code and error message if it has exited for another reason
-     * @throws NotReadyException if it is still running after {@code timeoutSeconds}
+     * @return name, exit code and error message if it has exited for another reason
+     * @throws NotReadyException if it is still running after {@link LiveRun#TIMEOUT_SECONDS}
      */
-    Optional<String> awaitRefusal(long timeoutSeconds) {
+    Optional<String> awaitRefusal() {
         Incarnation current = incarnation.orElseThrow();
         Process process = current.process
                 .onExit()
-                .completeOnTimeout(current.process, timeoutSeconds, TimeUnit.SECONDS)
+                .completeOnTimeout(current.process, TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
         if (process.isAlive()) {
             throw new NotReadyException("Server " + name + " has been running with a wrong data directory for "
-                    + timeoutSeconds + " s, but was not refused.");
+                    + TIMEOUT_SECONDS + " s, but was not refused.");
         }
         return process.exitValue() == ExitCode.CANNOT_START ? Optional.empty() : Optional.of(current.describeExit());
     }
@@ -126,7 +128,7 @@ final class ServerProcess {
                 .isPresent();
     }
 
-    /** Exit code and error message, if the process has exited without having been killed. */
+    /** Name, exit code and error message, if the process has exited without having been killed. */
     synchronized Optional<String> unexpectedExit() {
         return incarnation
                 .filter(current -> !current.killed && !current.process.isAlive())
@@ -214,7 +216,7 @@ final class ServerProcess {
 
         String describeExit() {
             awaitOutput();
-            return "exit code " + awaitExitCode() + ": " + errorMessage;
+            return "Server " + name + ", exit code " + awaitExitCode() + ": " + errorMessage;
         }
 
         private void awaitOutput() {

@@ -1,56 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates the processes of servers. Each server listens at a free port and is reached only through proxies. Each server
  * has one proxy for clients, whose address also identifies the server in {@code --peers}. Traffic between servers goes
  * through other proxies: {@code --route A=B} tells a server to reach its peer A through the proxy B.
+ *
+ * @param setup selects the implementations that the servers run
+ * @param groups the names of the servers of each group
  */
-final class ServerProcessFactory {
-    private final LiveSetup setup;
-    private final LiveSchedule schedule;
-    private final RunFolder folder;
-
-    /**
-     * Creates a factory for servers that run the implementations in {@code setup} and store their files in
-     * {@code folder}.
-     */
-    ServerProcessFactory(LiveSetup setup, LiveSchedule schedule, RunFolder folder) {
-        this.setup = setup;
-        this.schedule = schedule;
-        this.folder = folder;
-    }
-
-    /**
-     * Creates the process of a server, without starting it.
-     *
-     * @param arguments arguments of {@code ./lab} that select the kind of server
-     * @param layers layers whose code the server runs
-     * @param group group of the server
-     * @param routeTargets names of the servers that this server connects to; its own name is ignored
-     */
-    ServerProcess create(
-            String name,
-            List<String> arguments,
-            List<Layer> layers,
-            ProcessGroup group,
-            List<String> routeTargets,
-            Links links) {
+record ServerProcessFactory(
+        LiveSetup setup, LiveSchedule schedule, RunFolder folder, Map<String, List<String>> groups) {
+    /** Creates the process of the server {@code name}, without starting it. */
+    ServerProcess create(String name, ProcessGroup group, Links links) {
+        List<Layer> layers = switch (group.name()) {
+            case LiveSystem.KV -> ProcessLayers.KV_SERVER;
+            case LiveSystem.CONFIG -> ProcessLayers.CONFIG_SERVER;
+            default -> ProcessLayers.SHARD_SERVER;
+        };
+        boolean ownsBuckets = layers.contains(Layer.SHARD);
         List<String> command = new ArrayList<>(setup.labCommand());
-        command.addAll(arguments);
+        command.addAll(List.of("server", ownsBuckets ? "shard" : group.name()));
+        if (ownsBuckets) {
+            command.addAll(List.of("--gid", group.name(), "--config", addresses(groups.get(LiveSystem.CONFIG), links)));
+        }
         command.addAll(List.of("--id", Integer.toString(group.serverNames().indexOf(name) + 1)));
         command.addAll(List.of("--peers", addresses(group.serverNames(), links)));
         command.addAll(List.of("--listen", "127.0.0.1:0", "--until-eof"));
         command.addAll(List.of("--data", folder.dataDirectory(name).toString()));
         command.addAll(List.of("--compact-after", Long.toString(schedule.compactAfterBytes())));
-        routeTargets.stream()
-                .filter(other -> !other.equals(name))
+        // a group that owns buckets connects to all servers, any other group only to its own members
+        Stream<String> peers =
+                ownsBuckets ? groups.values().stream().flatMap(List::stream) : group.serverNames().stream();
+        peers.filter(other -> !other.equals(name))
                 .forEach(other -> command.addAll(
                         List.of("--route", address(other, links) + "=" + links.proxyAddress(name, other))));
         ImplementationChoice choice = setup.layerChoice();
@@ -60,7 +51,7 @@ final class ServerProcessFactory {
     }
 
     /** The addresses at which clients reach {@code servers}, separated by commas. */
-    static String addresses(List<String> servers, Links links) {
+    private static String addresses(List<String> servers, Links links) {
         return servers.stream().map(name -> address(name, links)).collect(Collectors.joining(","));
     }
 

@@ -7,22 +7,17 @@ import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Converts the results of a class for a learning platform. */
-@Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassExportCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "export")
+final class ClassExportCommand extends Subcommand {
     @Option(names = "--format", paramLabel = "FORMAT", required = true)
     private ExportFormat format;
 
@@ -51,7 +46,7 @@ final class ClassExportCommand implements Callable<Integer> {
             FileAccess.write(folder.resolve(result.lab()).resolve(name), format.convert(result, context));
         }
         int files = all.size();
-        spec.commandLine().getOut().println(files + (files == 1 ? " file is in " : " files are in ") + folder);
+        printLine(files + (files == 1 ? " file is in " : " files are in ") + folder);
         return ExitCode.OK;
     }
 }

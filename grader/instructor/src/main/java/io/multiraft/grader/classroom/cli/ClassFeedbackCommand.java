@@ -12,25 +12,20 @@ import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.run.Sandbox;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Writes a page for each student. */
-@Command(name = "feedback", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassFeedbackCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "feedback")
+final class ClassFeedbackCommand extends Subcommand {
     @Mixin
     private ClassOptions options;
 
@@ -58,7 +53,7 @@ final class ClassFeedbackCommand implements Callable<Integer> {
         }
         results = options.results();
         GradeTable table = rules.table(results);
-        table.notes().forEach(this::printNote);
+        table.notes().forEach(this::printNotice);
         hiddenTests = options.hiddenTests();
         diagrams = new FailureDiagrams(LabHome.path(), results);
         Path folder = target == null ? results.root().resolve("feedback") : target;
@@ -68,7 +63,7 @@ final class ClassFeedbackCommand implements Callable<Integer> {
                 row -> FileAccess.write(
                         folder.resolve(FileNames.portable(row.name()) + ".html"),
                         FeedbackPage.of(row, hiddenTests, this::diagram)));
-        spec.commandLine().getOut().println("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
+        printLine("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
         return ExitCode.OK;
     }
 
@@ -78,25 +73,18 @@ final class ClassFeedbackCommand implements Callable<Integer> {
                 .flatMap(test -> {
                     Sandbox.Mode sandbox = Sandbox.Mode.AUTO;
                     if (diagrams.isMissing(result)) {
-                        spec.commandLine()
-                                .getOut()
-                                .println("drawing the first failure of " + result.submission() + " in " + result.lab());
+                        printLine("drawing the first failure of " + result.submission() + " in " + result.lab());
                         sandbox = sandboxes.computeIfAbsent(
                                 result.lab() + result.settings().isolated(),
                                 any -> ClassGradingOptions.checkSandbox(
-                                        results.options(result.lab()).with(result.settings()),
-                                        spec.commandLine().getErr()));
+                                        results.options(result.lab()).with(result.settings()), err()));
                     }
                     Optional<String> page = diagrams.page(result, test, sandbox);
                     if (page.isEmpty()) {
-                        printNote("the page of " + result.submission() + " describes the failure in " + result.lab()
+                        printNotice("the page of " + result.submission() + " describes the failure in " + result.lab()
                                 + " without a diagram, because no single run shows it");
                     }
                     return page;
                 });
-    }
-
-    private void printNote(String note) {
-        spec.commandLine().getErr().println("lab: " + note);
     }
 }

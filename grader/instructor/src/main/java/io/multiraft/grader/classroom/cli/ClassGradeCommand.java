@@ -17,6 +17,7 @@ import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.HandIn;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
@@ -34,21 +35,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Grades all submissions for a lab. */
-@Command(name = "grade", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassGradeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "grade")
+final class ClassGradeCommand extends Subcommand {
     @Parameters(index = "0", paramLabel = "LAB", descriptionKey = "LAB")
     private String lab;
 
@@ -112,8 +107,7 @@ final class ClassGradeCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, results));
-        Sandbox.Mode sandbox =
-                ClassGradingOptions.checkSandbox(chosen, spec.commandLine().getErr());
+        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
         List<String> strays = intake.strays().stream()
                 .filter(Intake.Stray::needsAttention)
                 .map(Intake.Stray::name)
@@ -280,9 +274,5 @@ final class ClassGradeCommand implements Callable<Integer> {
         }
         printLine("The results are in " + resultsPath + ". To see a table, enter: ./lab class table"
                 + (resultsPath.equals(Path.of(ClassOptions.DEFAULT_RESULTS)) ? "" : " --results " + resultsPath));
-    }
-
-    private void printLine(String text) {
-        spec.commandLine().getOut().println(text);
     }
 }

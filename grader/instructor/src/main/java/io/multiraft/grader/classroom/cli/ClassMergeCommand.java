@@ -4,22 +4,16 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.launcher.ExitCode;
-import java.io.PrintWriter;
+import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Collects the results of several machines. */
-@Command(name = "merge", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassMergeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "merge")
+final class ClassMergeCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", arity = "0..*", descriptionKey = "DIR")
     private List<Path> sources = List.of();
 
@@ -30,11 +24,10 @@ final class ClassMergeCommand implements Callable<Integer> {
     public Integer call() {
         ResultMerge merge = ResultMerge.into(
                 options.results(), sources.stream().map(ResultFolder::new).toList());
-        PrintWriter out = spec.commandLine().getOut();
-        merge.conflicts().forEach(each -> out.println("different results, the first one was kept: " + each));
-        merge.otherOptions().forEach(each -> out.println("different settings, the first ones were kept: " + each));
-        merge.missing().forEach(each -> out.println("no result: " + each));
-        out.println(
+        merge.conflicts().forEach(each -> printLine("different results, the first one was kept: " + each));
+        merge.otherOptions().forEach(each -> printLine("different settings, the first ones were kept: " + each));
+        merge.missing().forEach(each -> printLine("no result: " + each));
+        printLine(
                 merge.missing().isEmpty()
                         ? "All submissions have a result."
                         : "Submissions without a result: " + merge.missing().size()

@@ -11,25 +11,19 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Names;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Grades one submission again. */
-@Command(name = "regrade", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassRegradeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "regrade")
+final class ClassRegradeCommand extends Subcommand {
     @Parameters(paramLabel = "WHO", descriptionKey = "WHO")
     private String who;
 
@@ -61,13 +55,11 @@ final class ClassRegradeCommand implements Callable<Integer> {
                 .orElseThrow(() -> new IllegalArgumentException("there is no result of " + submission + " for "
                         + chosenLab + Names.suggestion(submission, results.submissionNames(chosenLab).stream())));
         LabOptions chosen = gradingOptions.over(results.options(chosenLab).with(earlier), null);
-        Sandbox.Mode sandbox =
-                ClassGradingOptions.checkSandbox(chosen, spec.commandLine().getErr());
+        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
         SubmissionResult result =
                 new ClassGrading(LabHome.path(), results, tests, chosen, sandbox).regrade(submission, why);
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("before  " + ClassOptions.describe(result.earlier().get(0)));
-        out.println("now     " + ClassOptions.describe(result));
+        printLine("before  " + ClassOptions.describe(result.earlier().get(0)));
+        printLine("now     " + ClassOptions.describe(result));
         return result.status() == Status.ERROR ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
     }
 }

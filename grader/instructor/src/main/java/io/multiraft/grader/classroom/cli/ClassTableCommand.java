@@ -7,25 +7,18 @@ import io.multiraft.grader.classroom.table.HtmlTable;
 import io.multiraft.grader.classroom.table.TextTable;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
-import java.io.PrintWriter;
+import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows the grades of a class. */
-@Command(name = "table", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClassTableCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+@Command(name = "table")
+final class ClassTableCommand extends Subcommand {
     @Mixin
     private ClassOptions options;
 
@@ -53,10 +46,9 @@ final class ClassTableCommand implements Callable<Integer> {
         } else if (gradebook != null) {
             FileAccess.write(gradebook, Gradebook.csv(table, notes::add));
         }
-        PrintWriter out = spec.commandLine().getOut();
-        TextTable.lines(table).forEach(out::println);
-        out.flush();
-        notes.forEach(note -> spec.commandLine().getErr().println("lab: " + note));
+        TextTable.lines(table).forEach(this::printLine);
+        out().flush();
+        notes.forEach(this::printNotice);
         if (csv != null) {
             FileAccess.write(csv, TextTable.csv(table));
         }
@@ -64,8 +56,7 @@ final class ClassTableCommand implements Callable<Integer> {
             FileAccess.write(html, HtmlTable.page(table));
         }
         if (xlsx != null) {
-            FileAccess.writeAll(
-                    xlsx.toAbsolutePath().getParent(), Map.of(xlsx.getFileName().toString(), Gradebook.xlsx(table)));
+            FileAccess.write(xlsx.toAbsolutePath(), Gradebook.xlsx(table));
         }
         return ExitCode.OK;
     }

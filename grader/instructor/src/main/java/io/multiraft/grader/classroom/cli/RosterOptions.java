@@ -6,7 +6,6 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
-import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.HandIn;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** Who is in the class, and whose a file is. The results folder remembers these options. */
@@ -43,8 +41,7 @@ final class RosterOptions {
         roster = roster.map(each -> teams == null ? each : each.withTeams(teams));
         roster.ifPresent(each -> out.accept(describe(each)));
         if (stored.isPresent()) {
-            Set<String> keys =
-                    roster.orElseThrow().students().stream().map(Student::key).collect(Collectors.toSet());
+            Set<String> keys = roster.orElseThrow().byKey().keySet();
             stored.get().students().stream()
                     .filter(student -> !keys.contains(student.key()))
                     .forEach(student -> out.accept("  no longer in the roster: " + student));

@@ -16,40 +16,32 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.publish.Jar;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Packs a student's code for handing in. */
-@Command(name = "submit", mixinStandardHelpOptions = true, sortOptions = false)
-public final class SubmitCommand implements Callable<Integer> {
+@Command(name = "submit")
+public final class SubmitCommand extends Subcommand {
     /** The same code gives the same archive. */
     private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
-
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "LAB", arity = "0..1", descriptionKey = "LAB")
     private String lab;
@@ -76,11 +68,9 @@ public final class SubmitCommand implements Callable<Integer> {
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(chosen).forEach(each -> files.putAll(filesOf(each)));
         try (TemporaryFolder folder = new TemporaryFolder("lab-submit-")) {
-            Path packed = Files.write(folder.path().resolve("submission.zip"), zip(files));
+            Path packed = Files.write(folder.path().resolve("submission.zip"), Jar.zip(files, TIME_OF_ENTRIES));
             StudentCode code = StudentCode.read(new Submission("submission", packed), chosen, home);
-            FileAccess.writeAll(
-                    archive.toAbsolutePath().getParent(),
-                    Map.of(archive.getFileName().toString(), Files.readAllBytes(packed)));
+            FileAccess.write(archive.toAbsolutePath(), Files.readAllBytes(packed));
             printLine(
                     Text.format("feedback.wrote-archive", archive, code.files().size()));
             code.files().keySet().forEach(file -> printLine("  " + file));
@@ -120,19 +110,6 @@ public final class SubmitCommand implements Callable<Integer> {
                 .orElse(LabDescription.ALL.get(0).name());
     }
 
-    private static byte[] zip(Map<String, byte[]> files) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
-            for (Map.Entry<String, byte[]> file : files.entrySet()) {
-                ZipEntry entry = new ZipEntry(file.getKey());
-                entry.setTimeLocal(TIME_OF_ENTRIES);
-                zip.putNextEntry(entry);
-                zip.write(file.getValue());
-            }
-        }
-        return bytes.toByteArray();
-    }
-
     private int grade(String chosen, List<TestCase> tests, Path code, Path archive) {
         printLine(Text.format("feedback.grading-archive"));
         LabOptions options = LabOptions.defaults(chosen);
@@ -146,7 +123,7 @@ public final class SubmitCommand implements Callable<Integer> {
                             (completed, total, events) -> {})
                     .grade(tests, schedules == null ? options.schedules() : schedules, true);
         } catch (ImplementationException e) {
-            spec.commandLine().getErr().println(e.getMessage());
+            err().println(e.getMessage());
             printLine(Text.format("feedback.archive-gets-no-points", archive));
             return ExitCode.FAILURE;
         }
@@ -157,9 +134,5 @@ public final class SubmitCommand implements Callable<Integer> {
         printLine(Text.format("feedback.archive-scores", archive, report.score(), report.max(), chosen));
         printLine(Text.format("feedback.nothing-sent"));
         return report.hasErrors() ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
-    }
-
-    private void printLine(String text) {
-        spec.commandLine().getOut().println(text);
     }
 }

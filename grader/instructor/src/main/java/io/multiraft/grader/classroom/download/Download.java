@@ -2,10 +2,9 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.load.Layer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -60,14 +59,9 @@ public final class Download implements AutoCloseable {
 
     /** The files and folders in {@code folder}, without those that operating systems create. */
     static List<Path> contentOf(Path folder) {
-        try (Stream<Path> content = Files.list(folder)) {
-            return content.filter(path ->
-                            !path.getFileName().toString().matches("(?is)\\..*|__MACOSX|Thumbs\\.db|desktop\\.ini"))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.list(folder).stream()
+                .filter(path -> !path.getFileName().toString().matches("(?is)\\..*|__MACOSX|Thumbs\\.db|desktop\\.ini"))
+                .toList();
     }
 
     /** Whether {@code folder} has the structure of one student's project, so that its files are not submissions. */

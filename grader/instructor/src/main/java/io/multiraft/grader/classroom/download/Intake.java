@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  */
 public record Intake(
         List<HandIn> handIns, List<Student> missing, List<Stray> strays, Map<String, List<String>> uploads) {
-
     /** The owner of a file that the instructor wants to be left out. */
     public static final String NOBODY = "nobody";
 
@@ -69,7 +68,7 @@ public record Intake(
         Submission.requireNoSingleRepository(download.root());
         Map<Student, List<Upload>> byStudent = new HashMap<>();
         List<Stray> strays = new ArrayList<>();
-        for (Upload upload : Uploads.in(download, index, assigned)) {
+        for (Upload upload : new Uploads(download, index, assigned).all()) {
             owners(upload, index)
                     .forEach(student -> byStudent
                             .computeIfAbsent(student, any -> new ArrayList<>())

@@ -24,25 +24,16 @@ import java.util.stream.Stream;
  * Divides a download into uploads. The outermost file or folder whose name mentions a student is an upload. Folders
  * and archives that only hold the uploads of others, such as those of sections, are opened. Each file of the download
  * ends up in exactly one upload, which may have no owner.
+ *
+ * @param assigned the owners that the instructor has named, by the path or name of a file
  */
-final class Uploads {
+record Uploads(Download download, StudentIndex index, Map<String, String> assigned) {
     /** Levels of folders and archives around the uploads. */
     private static final int MAX_DEPTH = 4;
 
-    private final Download download;
-    private final StudentIndex index;
-    private final Map<String, String> assigned;
-
-    private Uploads(Download download, StudentIndex index, Map<String, String> assigned) {
-        this.download = download;
-        this.index = index;
-        this.assigned = assigned;
-    }
-
-    /** @param assigned the owners that the instructor has named, by the path or name of a file */
-    static List<Upload> in(Download download, StudentIndex index, Map<String, String> assigned) {
-        Uploads uploads = new Uploads(download, index, assigned);
-        return withoutNamesakes(uploads.divide(uploads.content(download.root(), ""), 0));
+    /** All uploads of the download. */
+    List<Upload> all() {
+        return withoutNamesakes(divide(content(download.root(), ""), 0));
     }
 
     /** The key of {@code assigned} that means the file {@code name}. */

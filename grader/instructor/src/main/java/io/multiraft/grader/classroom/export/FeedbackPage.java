@@ -119,13 +119,7 @@ public final class FeedbackPage {
     }
 
     private void add(String tag, String text) {
-        html.append('<')
-                .append(tag)
-                .append('>')
-                .append(escaped(text))
-                .append("</")
-                .append(tag)
-                .append(">\n");
+        html.append("<" + tag + ">" + escaped(text) + "</" + tag + ">\n");
     }
 
     private static String escaped(String text) {

@@ -3,21 +3,22 @@ package io.multiraft.grader.classroom.export;
 
 import io.multiraft.grader.classroom.table.Csv;
 import io.multiraft.grader.report.GradeReport;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A CSV file with a line for each test of one submission. */
 final class TestsCsv {
-    private static final String CSV_HEADER = Csv.line(
-            List.of("submission", "step", "test", "title", "points", "earned", "status", "property", "message"));
+    private static final List<String> HEADER =
+            List.of("submission", "step", "test", "title", "points", "earned", "status", "property", "message");
 
     private TestsCsv() {}
 
     static String text(StudentReport report) {
-        StringBuilder csv = new StringBuilder(CSV_HEADER);
+        List<List<String>> lines = new ArrayList<>(List.of(HEADER));
         for (GradeReport.Step step : report.steps()) {
-            step.tests().forEach(test -> csv.append(Csv.line(cells(report.submission(), step.step(), test))));
+            step.tests().forEach(test -> lines.add(cells(report.submission(), step.step(), test)));
         }
-        return Csv.markedAsUtf8(csv.toString());
+        return Csv.file(lines);
     }
 
     private static List<String> cells(String submission, String step, GradeReport.Test test) {

@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
  * @param teamColumn title of the column with the teams; empty if students work alone
  */
 public record Roster(List<String> header, List<String> pointsPossible, String teamColumn, List<Student> students) {
-
     /** The team of {@code student}; empty if the student works alone. */
     public Optional<String> teamOf(Student student) {
         return teamColumn.isEmpty()
@@ -31,6 +30,11 @@ public record Roster(List<String> header, List<String> pointsPossible, String te
                         .filter(team ->
                                 !team.matches("(?i)[-–—/?\\s]*|0|n/?a|none|no (team|group)|alone|solo|individual"
                                         + "|tb[ad]|unassigned|default group|无|未分组|个人|单人|待定"));
+    }
+
+    /** The students by their keys. */
+    public Map<String, Student> byKey() {
+        return students.stream().collect(Collectors.toMap(Student::key, student -> student, (first, last) -> last));
     }
 
     /** The members of each team. */

@@ -42,7 +42,7 @@ public final class StudentIndex {
     private record Mention(Kind kind, int start, int end, Set<Student> students) {}
 
     private final Roster roster;
-    private final Map<String, Student> byKey = new HashMap<>();
+    private final Map<String, Student> byKey;
     private final Map<String, List<Student>> teams;
     private final Set<Integer> idLengths = new HashSet<>();
     private final Map<Kind, Map<String, Set<Student>>> exact = new EnumMap<>(Kind.class);
@@ -53,13 +53,13 @@ public final class StudentIndex {
     /** Creates the index of {@code roster}. */
     public StudentIndex(Roster roster) {
         this.roster = roster;
+        this.byKey = roster.byKey();
         this.teams = roster.teams();
         for (Kind kind : Kind.values()) {
             exact.put(kind, new HashMap<>());
             variants.put(kind, new HashMap<>());
         }
         for (Student student : roster.students()) {
-            byKey.put(student.key(), student);
             student.accounts().forEach(account -> addAccount(account, student));
             student.names().forEach(name -> addName(name, student));
             roster.teamOf(student).ifPresent(team -> addTeam(team, student));

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
+import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.load.JavaTokens.Token;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.lang.model.SourceVersion;
 
 /**
@@ -34,10 +36,7 @@ final class Fingerprints {
     /** The compiler ignores these characters, but only in names. */
     private static final Pattern IGNORABLE = Pattern.compile("[\\p{javaIdentifierIgnorable}&&[\\x{0}-\\x{ffff}]]");
 
-    private final Map<Long, Place> places = new HashMap<>();
-
-    /** The file and the lines that a fingerprint covers. */
-    record Place(String file, int firstLine, int lastLine) {}
+    private final Map<Long, LineRange> places = new HashMap<>();
 
     /** Adds the fingerprints of {@code file}, except for {@code excluded} ones. */
     void add(String file, String source, Set<Long> excluded) {
@@ -52,7 +51,8 @@ final class Fingerprints {
             if (selected != lastSelected && !excluded.contains(hashes[selected])) {
                 Token last = tokens.get(selected + TOKENS_PER_SEQUENCE - 1);
                 places.putIfAbsent(
-                        hashes[selected], new Place(file, tokens.get(selected).line() + 1, last.line() + 1));
+                        hashes[selected],
+                        new LineRange(file, tokens.get(selected).line() + 1, last.line() + 1));
             }
             lastSelected = selected;
         }
@@ -60,11 +60,7 @@ final class Fingerprints {
 
     /** The hashes of all sequences in {@code source}, not only of the selected ones. */
     static Set<Long> allHashes(String source) {
-        Set<Long> all = new HashSet<>();
-        for (long hash : sequenceHashes(normalizedTokens(source))) {
-            all.add(hash);
-        }
-        return all;
+        return Arrays.stream(sequenceHashes(normalizedTokens(source))).boxed().collect(Collectors.toSet());
     }
 
     /** The tokens of {@code source}, changed so that names, literals, comments and imports make no difference. */
@@ -149,7 +145,7 @@ final class Fingerprints {
     }
 
     /** The fingerprints and their places. */
-    Map<Long, Place> places() {
+    Map<Long, LineRange> places() {
         return places;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
-import io.multiraft.grader.classroom.similarity.Fingerprints.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,13 +15,11 @@ import java.util.List;
  */
 public record SimilarPair(
         String first, String second, double similarity, List<SharedCode> places, int sameTraces, int comparedTraces) {
-
     /** A piece of code in both submissions. */
     public record SharedCode(LineRange first, LineRange second) {}
 
     /** Lines of a file. */
     public record LineRange(String file, int firstLine, int lastLine) {
-
         int length() {
             return lastLine - firstLine + 1;
         }
@@ -37,10 +34,10 @@ public record SimilarPair(
      * Combines the places of shared fingerprints into longer pieces. Both lists contain the places of the same
      * fingerprints, in the order in which these occur in the first submission.
      */
-    static List<SharedCode> combine(List<Place> first, List<Place> second) {
+    static List<SharedCode> combine(List<LineRange> first, List<LineRange> second) {
         List<SharedCode> combined = new ArrayList<>();
         for (int i = 0; i < first.size(); i++) {
-            SharedCode next = new SharedCode(range(first.get(i)), range(second.get(i)));
+            SharedCode next = new SharedCode(first.get(i), second.get(i));
             SharedCode last = combined.isEmpty() ? null : combined.get(combined.size() - 1);
             if (last != null && continues(last.first(), next.first()) && continues(last.second(), next.second())) {
                 combined.set(
@@ -52,10 +49,6 @@ public record SimilarPair(
         }
         combined.sort(Comparator.comparing(code -> -code.first().length()));
         return combined;
-    }
-
-    private static LineRange range(Place place) {
-        return new LineRange(place.file(), place.firstLine(), place.lastLine());
     }
 
     private static boolean continues(LineRange earlier, LineRange later) {

@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom.similarity;
 
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.similarity.Fingerprints.Place;
+import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -137,11 +137,11 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
             double similarity,
             Function<String, Fingerprints> fingerprints,
             Function<String, Map<String, String>> traces) {
-        Map<Long, Place> otherPlaces = fingerprints.apply(second).places();
-        List<Map.Entry<Long, Place>> shared = fingerprints.apply(first).places().entrySet().stream()
+        Map<Long, LineRange> otherPlaces = fingerprints.apply(second).places();
+        List<Map.Entry<Long, LineRange>> shared = fingerprints.apply(first).places().entrySet().stream()
                 .filter(entry -> otherPlaces.containsKey(entry.getKey()))
                 .sorted(Map.Entry.comparingByValue(
-                        Comparator.comparing(Place::file).thenComparing(Place::firstLine)))
+                        Comparator.comparing(LineRange::file).thenComparing(LineRange::firstLine)))
                 .toList();
         Map<String, String> ownTraces = traces.apply(first);
         Map<String, String> otherTraces = traces.apply(second);

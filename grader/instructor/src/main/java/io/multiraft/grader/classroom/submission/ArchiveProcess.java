@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
@@ -66,7 +65,7 @@ final class ArchiveProcess {
             String rejection = reader.ask(archive, problems, files);
             IDLE.add(reader);
             if (!rejection.isEmpty()) {
-                throw new RejectedSubmissionException(Reason.UNREADABLE, rejection);
+                throw new RejectedSubmissionException(rejection);
             }
             problems.forEach(sources::addProblem);
             for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -145,10 +144,9 @@ final class ArchiveProcess {
     private static SourceFiles sourcesIn(Path archive) throws RejectedSubmissionException {
         SourceFiles sources = new SourceFiles();
         try {
-            ArchiveReader.read(archive, sources);
+            ArchiveReader.read(archive, sources, ArchiveReader.TIME_LIMIT);
         } catch (OutOfMemoryError e) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, Text.format("feedback.too-much-memory", MAX_HEAP_MB));
+            throw new RejectedSubmissionException(Text.format("feedback.too-much-memory", MAX_HEAP_MB));
         }
         return sources;
     }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom.submission;
 
 import com.google.common.io.ByteStreams;
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
@@ -65,20 +64,10 @@ final class ArchiveReader {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Whether a file is named like an archive, even if its format is not supported. */
-    static boolean isArchive(String name) {
-        return name.matches("(?is).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
-    }
-
     /**
      * Adds the source files in {@code archive} to {@code sources}. The format is determined by the content of the
      * archive, not by its name.
      */
-    static void read(Path archive, SourceFiles sources) throws RejectedSubmissionException {
-        read(archive, sources, TIME_LIMIT);
-    }
-
-    /** Does the same with another time limit. */
     static void read(Path archive, SourceFiles sources, Duration timeLimit) throws RejectedSubmissionException {
         new ArchiveReader(sources, System.nanoTime() + timeLimit.toNanos())
                 .read(archive, archive.getFileName().toString(), "", 0);
@@ -89,8 +78,7 @@ final class ArchiveReader {
         try (InputStream file = new BufferedInputStream(Files.newInputStream(archive))) {
             Optional<String> format = unsupportedFormat(file);
             if (format.isPresent()) {
-                throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, Text.format("feedback.other-format", name, format.get()));
+                throw new RejectedSubmissionException(Text.format("feedback.other-format", name, format.get()));
             } else if (startsWithZipMagic(file)) {
                 readZip(archive, folder, depth);
             } else {
@@ -99,7 +87,6 @@ final class ArchiveReader {
         } catch (IOException | RuntimeException | StackOverflowError e) {
             // libraries throw many exceptions for archives that were damaged on purpose
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
                     String.valueOf(e.getMessage()).contains("encrypted")
                             ? Text.format("feedback.archive-encrypted", name)
                             : Text.format("feedback.archive-damaged", name, MAX_UNPACKED_BYTES / 1_000_000));
@@ -195,14 +182,13 @@ final class ArchiveReader {
         LimitedInputStream limited = new LimitedInputStream(decompressed(stream));
         InputStream unpacked = new BufferedInputStream(limited);
         if (!isTar(unpacked)) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.no-archive", name));
+            throw new RejectedSubmissionException(Text.format("feedback.no-archive", name));
         }
         TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, "UTF-8"); // the caller closes the stream
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             checkLimits(++entries, deadlineNanos);
             if (entry.isSparse()) { // its holes would bypass the limit on unpacked bytes
-                throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, Text.format("feedback.sparse-file", entry.getName()));
+                throw new RejectedSubmissionException(Text.format("feedback.sparse-file", entry.getName()));
             }
             unpackedTarBytes += Math.min(entry.getSize(), MAX_UNPACKED_BYTES + 1);
             if (unpackedTarBytes > MAX_UNPACKED_BYTES) {
@@ -238,8 +224,7 @@ final class ArchiveReader {
 
     private static void checkLimits(int entries, long deadlineNanos) throws RejectedSubmissionException {
         if (entries > MAX_ENTRIES) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, Text.format("feedback.too-many-entries", MAX_ENTRIES));
+            throw new RejectedSubmissionException(Text.format("feedback.too-many-entries", MAX_ENTRIES));
         }
         checkDeadline(deadlineNanos);
     }
@@ -247,7 +232,7 @@ final class ArchiveReader {
     /** Rejects the archive if {@code deadlineNanos} has passed. */
     static void checkDeadline(long deadlineNanos) throws RejectedSubmissionException {
         if (System.nanoTime() - deadlineNanos > 0) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.reading-too-slow"));
+            throw new RejectedSubmissionException(Text.format("feedback.reading-too-slow"));
         }
     }
 

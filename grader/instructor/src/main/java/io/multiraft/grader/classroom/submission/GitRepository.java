@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -39,7 +37,7 @@ final class GitRepository {
      * A size limit is not enough: a small repository can contain billions of empty folders, for which Git produces no
      * output.
      */
-    private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
+    static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
     /** Overrides {@code .gitattributes}, which can change or hide the committed files, and make Git start GnuPG. */
     private static final String ATTRIBUTES =
@@ -64,26 +62,17 @@ final class GitRepository {
     }
 
     /** Adds the source files in the last commit of the current branch to {@code sources}. */
-    static void readLastCommit(Path repository, SourceFiles sources) throws RejectedSubmissionException {
-        readLastCommit(repository, sources, TIME_LIMIT);
-    }
-
-    /** Does the same with another time limit. */
     static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
             throws RejectedSubmissionException {
-        try {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
             requireSelfContained(repository);
-            Path temporary = Files.createTempDirectory("lab-git-");
-            try {
-                copyBranches(repository, temporary);
-                FileAccess.write(temporary.resolve("config"), configuration(repository));
-                FileAccess.write(temporary.resolve("info/attributes"), ATTRIBUTES);
-                readArchive(temporary, repository.resolve("objects"), sources, timeLimit);
-            } finally {
-                MoreFiles.deleteRecursively(temporary, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
+            Path temporary = folder.path();
+            copyBranches(repository, temporary);
+            FileAccess.write(temporary.resolve("config"), configuration(repository));
+            FileAccess.write(temporary.resolve("info/attributes"), ATTRIBUTES);
+            readArchive(temporary, repository.resolve("objects"), sources, timeLimit);
         } catch (IOException | UncheckedIOException e) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unreadable-commit"));
+            throw new RejectedSubmissionException(Text.format("feedback.unreadable-commit"));
         }
     }
 
@@ -91,7 +80,7 @@ final class GitRepository {
         try (Stream<Path> files = Files.walk(repository)) {
             if (files.anyMatch(GitRepository::isLinkOrSpecialFile)
                     || Files.exists(repository.resolve("objects/info/alternates"))) {
-                throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.incomplete-repository"));
+                throw new RejectedSubmissionException(Text.format("feedback.incomplete-repository"));
             }
         }
     }
@@ -108,7 +97,7 @@ final class GitRepository {
                 bytes += Math.min(Files.size(file), MAX_REF_BYTES + 1); // the size of a sparse file could overflow
                 if (bytes > MAX_REF_BYTES) {
                     throw new RejectedSubmissionException(
-                            Reason.UNREADABLE, Text.format("feedback.too-many-branches", MAX_REF_BYTES / 1_000_000));
+                            Text.format("feedback.too-many-branches", MAX_REF_BYTES / 1_000_000));
                 }
                 Path copy = target.resolve(repository.relativize(file).toString());
                 Files.createDirectories(copy.getParent());

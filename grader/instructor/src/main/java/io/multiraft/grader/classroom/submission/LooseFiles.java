@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.classroom.submission.PackageFinder.Declaration;
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.text.Text;
@@ -33,8 +32,7 @@ final class LooseFiles {
         SourceFiles sources = new SourceFiles();
         for (Path file : files) {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, Text.format("feedback.link-or-special-file", file.getFileName()));
+                throw new RejectedSubmissionException(Text.format("feedback.link-or-special-file", file.getFileName()));
             }
             try (InputStream stream = Files.newInputStream(file)) {
                 byte[] content = stream.readNBytes(SourceFiles.MAX_FILE_BYTES + 1);

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.sim.UntrustedText;
@@ -65,11 +63,6 @@ final class PackageFinder {
         });
     }
 
-    /** The folder, with a slash at the end, that contains the package of {@code lab} in a student's repository. */
-    static String usualFolder(String lab) {
-        return Layer.firstOf(lab).module() + "/src/main/java/io/multiraft/" + lab + "/";
-    }
-
     /** What {@link #filesOf} has left out, one line each. */
     List<String> remarks() {
         return remarks.stream().map(UntrustedText::printable).toList();
@@ -103,14 +96,14 @@ final class PackageFinder {
         folders.forEach(folder -> texts.put(folder, texts(filesIn(folder, lab, folders))));
         List<String> left = prefer(folders, folder -> !isSkeleton(texts.get(folder), lab));
         left = prefer(left, folder -> !BACKUP.matcher(folder).find());
-        left = prefer(left, folder -> folder.endsWith(usualFolder(lab)));
+        left = prefer(left, folder -> folder.endsWith(StudentCode.folderOf(lab)));
         // a copy within the chosen repository or folder is no rival, but one beside it is
         List<String> rivals = left;
         left = prefer(left, folder -> rivals.stream().allMatch(other -> other.startsWith(rootOf(folder, lab))));
         String chosen = left.get(0);
         if (left.stream().anyMatch(folder -> !texts.get(folder).equals(texts.get(chosen)))) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, Text.format("feedback.package-twice", lab, Text.join("text.join.and", left)));
+                    Text.format("feedback.package-twice", lab, Text.join("text.join.and", left)));
         }
         folders.stream()
                 .filter(folder -> !texts.get(folder).equals(texts.get(chosen)))
@@ -127,8 +120,9 @@ final class PackageFinder {
 
     /** The root of the repository that contains the package {@code folder}; the folder itself if there is none. */
     private static String rootOf(String folder, String lab) {
-        return folder.endsWith(usualFolder(lab))
-                ? folder.substring(0, folder.length() - usualFolder(lab).length())
+        return folder.endsWith(StudentCode.folderOf(lab))
+                ? folder.substring(
+                        0, folder.length() - StudentCode.folderOf(lab).length())
                 : folder;
     }
 
@@ -147,11 +141,8 @@ final class PackageFinder {
     }
 
     private boolean isSkeleton(Map<String, String> texts, String lab) {
-        Path skeleton = home.resolve(usualFolder(lab));
-        Map<String, byte[]> files = new HashMap<>();
-        FileAccess.filesIn(skeleton)
-                .forEach(file -> files.put(FileAccess.relativePath(skeleton, file), FileAccess.readBytes(file)));
-        return texts(files).entrySet().containsAll(texts.entrySet());
+        Map<String, String> skeleton = texts(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))));
+        return skeleton.entrySet().containsAll(texts.entrySet());
     }
 
     /**
@@ -170,7 +161,7 @@ final class PackageFinder {
                     && inner.stream().noneMatch(path::startsWith)
                     && (!declarations.containsKey(path)
                             || declarations.get(path).lab().equals(lab)
-                            || folder.endsWith(usualFolder(lab)))) {
+                            || folder.endsWith(StudentCode.folderOf(lab)))) {
                 files.put(name, content);
             }
         });
@@ -202,7 +193,7 @@ final class PackageFinder {
     List<String> changedGivenCode(String lab) {
         String folder = chosenFolders.getOrDefault(lab, "");
         SortedMap<String, byte[]> relevant = new TreeMap<>(submitted);
-        if (folder.endsWith(usualFolder(lab))) {
+        if (folder.endsWith(StudentCode.folderOf(lab))) {
             String root = rootOf(folder, lab);
             relevant.keySet()
                     .removeIf(

@@ -20,7 +20,12 @@ public final class RejectedSubmissionException extends Exception {
 
     private final Reason reason;
 
-    RejectedSubmissionException(Reason reason, String message) {
+    /** The rejection of a submission that is {@link Reason#UNREADABLE}. */
+    RejectedSubmissionException(String message) {
+        this(Reason.UNREADABLE, message);
+    }
+
+    private RejectedSubmissionException(Reason reason, String message) {
         // names of files can contain anything
         super(message.substring(0, Math.min(message.length(), MAX_LENGTH)).replaceAll("\\p{C}", "?"));
         this.reason = reason;

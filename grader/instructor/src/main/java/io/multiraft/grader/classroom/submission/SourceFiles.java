@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,24 +51,18 @@ final class SourceFiles {
             return;
         }
         if (segments.contains("..")) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.path-leaves-archive", path));
+            throw new RejectedSubmissionException(Text.format("feedback.path-leaves-archive", path));
         } else if (path.indexOf('\0') >= 0) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, Text.format("feedback.invalid-path", path.replace('\0', '?')));
+            throw new RejectedSubmissionException(Text.format("feedback.invalid-path", path.replace('\0', '?')));
         } else if (path.length() > MAX_PATH_LENGTH) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.path-too-long", path));
+            throw new RejectedSubmissionException(Text.format("feedback.path-too-long", path));
         }
         byte[] bytes = content.readNBytes(MAX_FILE_BYTES + 1);
         if (bytes.length > MAX_FILE_BYTES
                 || totalBytes + bytes.length > MAX_TOTAL_BYTES
                 || contents.size() == MAX_FILES) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    Text.format(
-                            "feedback.too-much-code",
-                            MAX_FILES,
-                            MAX_FILE_BYTES / 1_000_000,
-                            MAX_TOTAL_BYTES / 1_000_000));
+            throw new RejectedSubmissionException(Text.format(
+                    "feedback.too-much-code", MAX_FILES, MAX_FILE_BYTES / 1_000_000, MAX_TOTAL_BYTES / 1_000_000));
         }
         totalBytes += bytes.length;
         contents.put(String.join("/", segments), bytes);
@@ -83,7 +76,7 @@ final class SourceFiles {
 
     /** Whether the file {@code path} is an archive that may contain source files. Jars are usually libraries. */
     static boolean isInnerArchive(String path) {
-        return ArchiveReader.isArchive(path)
+        return Submission.isArchive(path)
                 && !path.toLowerCase(Locale.ROOT).endsWith(".jar")
                 && !isGeneratedOrHidden(segments(path));
     }

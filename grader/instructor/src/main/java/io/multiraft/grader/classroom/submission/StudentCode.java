@@ -3,7 +3,6 @@ package io.multiraft.grader.classroom.submission;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Layer;
@@ -43,7 +42,11 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
      * @throws RejectedSubmissionException if the submission cannot be read, or if it is not clear which code to grade
      */
     public static StudentCode read(Submission submission, String lab, Path home) throws RejectedSubmissionException {
-        return in(submission.path(), lab, home).requiring(lab);
+        StudentCode code = in(submission.path(), lab, home);
+        if (!code.has(lab)) {
+            throw RejectedSubmissionException.without(lab);
+        }
+        return code;
     }
 
     /** Finds the packages of {@code lab} and the earlier labs in a folder or archive; any of them may be missing. */
@@ -54,7 +57,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             // a submission that was damaged on purpose must not end the grading of the others
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unreadable", e));
+            throw new RejectedSubmissionException(Text.format("feedback.unreadable", e));
         }
     }
 
@@ -79,8 +82,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         sources.problems().stream().limit(3).map(UntrustedText::printable).forEach(remarks::add);
         StudentCode found = new StudentCode(code, finder.changedGivenCode(lab), remarks);
         if (!found.has(lab) && !sources.problems().isEmpty()) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, sources.problems().get(0));
+            throw new RejectedSubmissionException(sources.problems().get(0));
         }
         return found;
     }
@@ -102,14 +104,6 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     /** Whether there is any file of {@code lab}. */
     public boolean has(String lab) {
         return !filesOf(lab).isEmpty();
-    }
-
-    /** Returns this code if it contains {@code lab}. */
-    public StudentCode requiring(String lab) throws RejectedSubmissionException {
-        if (!has(lab)) {
-            throw RejectedSubmissionException.without(lab);
-        }
-        return this;
     }
 
     /** A remark about points that cannot be earned in {@code lab}, because an earlier lab is missing. */
@@ -139,14 +133,13 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                 .sum();
         if (bytes > SourceTree.MAX_BYTES) {
             throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
                     Text.format("feedback.package-too-large", SourceTree.MAX_BYTES >> 20, layer.lab()));
         }
     }
 
     /** The folder, with a slash at the end, that contains the package of {@code lab} in a student's repository. */
     public static String folderOf(String lab) {
-        return PackageFinder.usualFolder(lab);
+        return Layer.firstOf(lab).module() + "/src/main/java/io/multiraft/" + lab + "/";
     }
 
     /** Checks that the files can be written to a folder. */
@@ -159,8 +152,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             // '0' follows '/' in ASCII, so this range contains the paths that begin with path + "/"
             boolean isAlsoFolder = !code.subMap(path + "/", path + "0").isEmpty();
             if (isTooLong || isAlsoFolder) {
-                throw new RejectedSubmissionException(
-                        Reason.UNREADABLE, Text.format("feedback.invalid-source-path", path));
+                throw new RejectedSubmissionException(Text.format("feedback.invalid-source-path", path));
             }
         }
     }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Layer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What one student or team has handed in.
@@ -42,12 +40,9 @@ public record Submission(String name, Path path) {
             throw new IllegalArgumentException("there is no folder " + folder);
         }
         requireNoSingleRepository(folder);
-        List<Path> paths;
-        try (Stream<Path> content = Files.list(folder)) {
-            paths = content.filter(Submission::isSubmission).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        List<Path> paths = FileAccess.list(folder).stream()
+                .filter(Submission::isSubmission)
+                .toList();
         if (paths.isEmpty()) {
             throw new IllegalArgumentException(
                     folder
@@ -105,7 +100,7 @@ public record Submission(String name, Path path) {
 
     /** Whether a file is named like an archive, even if its format is not supported. */
     public static boolean isArchive(String fileName) {
-        return ArchiveReader.isArchive(fileName);
+        return fileName.matches("(?is).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
     }
 
     /** The name of a folder or archive without its file extension. */

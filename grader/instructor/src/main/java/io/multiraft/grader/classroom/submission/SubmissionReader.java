@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
@@ -31,17 +30,16 @@ final class SubmissionReader {
     static SourceFiles read(Path path) throws RejectedSubmissionException {
         SourceFiles sources = new SourceFiles();
         if (Files.isSymbolicLink(path)) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.symbolic-link"));
+            throw new RejectedSubmissionException(Text.format("feedback.symbolic-link"));
         } else if (Files.isDirectory(path)) {
             readFolder(path, sources);
         } else if (Files.isRegularFile(path)) {
             ArchiveProcess.read(requireValidEncoding(path), "", sources);
         } else { // reading a named pipe would block forever
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.special-file"));
+            throw new RejectedSubmissionException(Text.format("feedback.special-file"));
         }
         if (sources.isEmpty() && !sources.problems().isEmpty()) {
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE, sources.problems().get(0));
+            throw new RejectedSubmissionException(sources.problems().get(0));
         } else if (sources.isEmpty()) {
             throw RejectedSubmissionException.empty();
         }
@@ -59,17 +57,15 @@ final class SubmissionReader {
             }
         } catch (FileSystemException e) {
             // for example, a path is too long for the operating system; e.getMessage() contains paths of this machine
-            throw new RejectedSubmissionException(
-                    Reason.UNREADABLE,
-                    Text.format(
-                            "feedback.cannot-open",
-                            Objects.requireNonNullElse(
-                                    e.getReason(), e.getClass().getSimpleName())));
+            throw new RejectedSubmissionException(Text.format(
+                    "feedback.cannot-open",
+                    Objects.requireNonNullElse(e.getReason(), e.getClass().getSimpleName())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         if (sources.isEmpty() && !content.repositories.isEmpty()) {
-            GitRepository.readLastCommit(requireValidEncoding(content.repositories.get(0)), sources);
+            GitRepository.readLastCommit(
+                    requireValidEncoding(content.repositories.get(0)), sources, GitRepository.TIME_LIMIT);
         } else {
             readArchives(folder, content.archives, sources);
         }
@@ -102,7 +98,7 @@ final class SubmissionReader {
      */
     private static Path requireValidEncoding(Path path) throws RejectedSubmissionException {
         if (path.toString().contains(REPLACEMENT_CHARACTER)) {
-            throw new RejectedSubmissionException(Reason.UNREADABLE, Text.format("feedback.unknown-encoding-of-name"));
+            throw new RejectedSubmissionException(Text.format("feedback.unknown-encoding-of-name"));
         }
         return path;
     }
@@ -127,7 +123,7 @@ final class SubmissionReader {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (attributes.isRegularFile()) {
-                boolean archive = ArchiveReader.isArchive(file.getFileName().toString())
+                boolean archive = Submission.isArchive(file.getFileName().toString())
                         && !file.getFileName().toString().startsWith(".");
                 (archive ? archives : files).add(file);
             }

@@ -8,13 +8,9 @@ import java.util.stream.Collectors;
 public final class Csv {
     private Csv() {}
 
-    /** A file with these lines. */
-    static String file(List<List<String>> lines) {
-        return markedAsUtf8(lines.stream().map(Csv::line).collect(Collectors.joining()));
-    }
-
-    /** Adds a byte order mark if {@code text} is not ASCII. Excel would otherwise use the encoding of Windows. */
-    public static String markedAsUtf8(String text) {
+    /** A file with these lines. Unless it is ASCII, it has a byte order mark, or Excel would use the encoding of Windows. */
+    public static String file(List<List<String>> lines) {
+        String text = lines.stream().map(Csv::line).collect(Collectors.joining());
         return text.chars().allMatch(character -> character < 0x80) ? text : "\uFEFF" + text;
     }
 

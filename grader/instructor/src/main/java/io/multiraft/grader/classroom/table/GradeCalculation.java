@@ -55,8 +55,7 @@ final class GradeCalculation {
             notes.add("these results belong to nobody in the roster, or are older ones of a student: "
                     + Lateness.some(strangers));
         }
-        Map<String, Student> students = new HashMap<>();
-        roster.ifPresent(each -> each.students().forEach(student -> students.put(student.key(), student)));
+        Map<String, Student> students = roster.map(Roster::byKey).orElse(Map.of());
         List<Row> rows = grades.entrySet().stream()
                 .map(row -> new Row(
                         row.getKey(),

@@ -10,6 +10,7 @@ import io.multiraft.grader.report.GradeReport.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Shows a {@link GradeTable} as an HTML page that needs no other files. */
 public final class HtmlTable {
@@ -58,33 +59,21 @@ public final class HtmlTable {
                 .append("<th>violated properties, with the number of submissions\n");
         for (StepStatistics step : table.steps()) {
             int failed = step.graded() - step.complete() - step.notStarted();
-            html.append("<tr><td>").append(escaped(step.step() + " " + title(step.step())));
-            html.append("<td><div class=bar title=\"")
-                    .append(step.complete())
-                    .append(" of ")
-                    .append(step.graded());
-            html.append("\"><span class=passed style=\"flex:").append(step.complete());
-            html.append("\"></span><span class=failed style=\"flex:").append(failed);
-            html.append("\"></span><span style=\"flex:")
-                    .append(step.notStarted())
-                    .append("\"></span></div>");
-            html.append(step.complete()).append(" of ").append(step.graded());
-            html.append("<td class=number>").append(step.notStarted()).append("<td>");
+            html.append("<tr><td>")
+                    .append(escaped(
+                            step.step() + " " + LabStep.named(step.step()).title()));
+            String complete = step.complete() + " of " + step.graded();
+            html.append("<td><div class=bar title=\"" + complete + "\">");
+            html.append("<span class=passed style=\"flex:" + step.complete() + "\"></span>");
+            html.append("<span class=failed style=\"flex:" + failed + "\"></span>");
+            html.append("<span style=\"flex:" + step.notStarted() + "\"></span></div>");
+            html.append(complete + "<td class=number>" + step.notStarted() + "<td>");
             step.violations()
-                    .forEach((property, submissions) -> html.append("<div title=\"")
-                            .append(escaped(property.meaning()))
-                            .append("\">")
-                            .append(property)
-                            .append(": ")
-                            .append(submissions)
-                            .append("</div>"));
+                    .forEach((property, submissions) -> html.append("<div title=\"" + escaped(property.meaning())
+                            + "\">" + property + ": " + submissions + "</div>"));
             html.append('\n');
         }
         html.append("</table>\n");
-    }
-
-    private static String title(String step) {
-        return LabStep.named(step).title();
     }
 
     private void addSubmissionTable() {
@@ -98,9 +87,7 @@ public final class HtmlTable {
         for (GradeTable.Row row : table.rows()) {
             html.append("<tr><td>")
                     .append(escaped(row.student().map(Student::toString).orElse(row.name())));
-            html.append("<td class=number><b>")
-                    .append(Numbers.text(row.total()))
-                    .append("</b>");
+            html.append("<td class=number><b>" + Numbers.text(row.total()) + "</b>");
             for (String lab : table.labs()) {
                 LabGrade grade = row.grades().get(lab);
                 html.append("<td class=number>").append(Numbers.text(grade.points()));
@@ -119,12 +106,10 @@ public final class HtmlTable {
         }
         String failures = step.status() == Status.PASSED
                 ? ""
-                : String.join(
-                        "\n",
-                        step.tests().stream()
-                                .filter(test -> test.status() != Status.PASSED)
-                                .map(GradeReport.Test::title)
-                                .toList());
+                : step.tests().stream()
+                        .filter(test -> test.status() != Status.PASSED)
+                        .map(GradeReport.Test::title)
+                        .collect(Collectors.joining("\n"));
         html.append("<td class=\"number ").append(step.status().label());
         html.append("\" title=\"").append(escaped(failures)).append("\">").append(step.score());
     }

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,7 +66,7 @@ public final class TextTable {
     private static String describe(StepStatistics step) {
         String properties = step.violations().entrySet().stream()
                 .limit(MAX_PROPERTIES)
-                .map(TextTable::describe)
+                .map(violation -> violation.getKey() + " (" + violation.getValue() + ")")
                 .collect(Collectors.joining(", "));
         return String.format(
                         Locale.ROOT,
@@ -78,10 +76,6 @@ public final class TextTable {
                         step.notStarted(),
                         properties)
                 .stripTrailing();
-    }
-
-    private static String describe(Map.Entry<Property, Integer> violation) {
-        return violation.getKey() + " (" + violation.getValue() + ")";
     }
 
     /** Aligns all columns: the names and the last one to the left, and the numbers between them to the right. */

@@ -8,29 +8,23 @@ import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows the status of all servers of a cluster. */
-@Command(name = "status", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClusterStatusCommand implements Callable<Integer> {
+@Command(name = "status")
+final class ClusterStatusCommand extends Subcommand {
     private static final int POLL_INTERVAL_MILLIS = 200;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private DestinationOptions destinationOptions;
@@ -41,14 +35,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Option(names = "--wait", paramLabel = "SECONDS")
     private int waitSeconds;
 
-    private PrintWriter out;
-
     @Override
     public Integer call() {
         if (waitSeconds < 0) {
             throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
         }
-        out = spec.commandLine().getOut();
         Destination target = destinationOptions.destination();
         boolean isSuccessful;
         if (target instanceof Destination.Sharded sharded) {
@@ -83,7 +74,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
     private void show(StatusQuery.GroupStatus group) {
         if (json) {
-            out.println(Json.toIndentedText(group));
+            printLine(Json.toIndentedText(group));
         } else {
             printHeader();
             print(group);
@@ -93,24 +84,24 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
     private void show(ShardedStatusQuery.ClusterStatus cluster) {
         if (json) {
-            out.println(Json.toIndentedText(cluster));
+            printLine(Json.toIndentedText(cluster));
             return;
         }
         printHeader();
         print(cluster.configServers());
         cluster.groups().forEach((gid, group) -> print(group.servers()));
-        out.println();
+        printLine("");
         if (cluster.config() == null) {
-            out.println(Text.format("cluster.configuration-unknown"));
+            printLine(Text.format("cluster.configuration-unknown"));
         } else {
-            out.println(ConfigTable.format(cluster.config()));
+            printLine(ConfigTable.format(cluster.config()));
             cluster.groups().forEach((gid, group) -> print(gid, group));
         }
         printProblems(cluster.problems());
     }
 
     private void printProblems(List<String> problems) {
-        problems.forEach(problem -> out.println(Text.format("cluster.problem", problem)));
+        problems.forEach(problem -> printLine(Text.format("cluster.problem", problem)));
     }
 
     private void printHeader() {
@@ -135,7 +126,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 line("?", each.address(), Text.format("cluster.no-reply"), "", "", "", "", "", "", "");
             }
         }
-        out.println(
+        printLine(
                 group.leader() == null
                         ? Text.format("cluster.no-leader")
                         : Text.format("cluster.leader", group.leader()));
@@ -144,13 +135,13 @@ final class ClusterStatusCommand implements Callable<Integer> {
     /** Prints how many buckets a group serves, and which ones are being transferred or deleted. */
     private void print(long gid, ShardGroupStatus group) {
         if (group.configVersion() == null) {
-            out.println(Text.format("cluster.no-reply-of-group", gid));
+            printLine(Text.format("cluster.no-reply-of-group", gid));
             return;
         }
         List<BucketInfo> serving = group.buckets().stream()
                 .filter(bucket -> bucket.status().equals("serving"))
                 .toList();
-        out.println(Text.format(
+        printLine(Text.format(
                 "cluster.group-status",
                 gid,
                 group.configVersion(),
@@ -162,7 +153,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 megabytes(serving.stream().mapToLong(BucketInfo::bytes).sum())));
         group.buckets().stream()
                 .filter(bucket -> !bucket.status().equals("serving"))
-                .forEach(bucket -> out.println(Text.format(
+                .forEach(bucket -> printLine(Text.format(
                         "cluster.bucket-status",
                         bucket.bucket(),
                         bucket.status().toUpperCase(Locale.ROOT),
@@ -173,7 +164,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     }
 
     private void line(Object... cells) {
-        out.println(String.format(Locale.ROOT, "%-12s %-22s %-10s %8s %10s %10s %-22s %10s %10s %8s", cells)
+        printLine(String.format(Locale.ROOT, "%-12s %-22s %-10s %8s %10s %10s %-22s %10s %10s %8s", cells)
                 .stripTrailing());
     }
 

@@ -8,32 +8,26 @@ import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Starts all servers of a cluster in this process. */
-@Command(name = "up", mixinStandardHelpOptions = true, sortOptions = false)
-final class ClusterUpCommand implements Callable<Integer> {
+@Command(name = "up")
+final class ClusterUpCommand extends Subcommand {
     private static final int DEFAULT_PORT = 6081;
     private static final int MAX_GROUPS = 100;
     private static final int MAX_REPLICAS = 7;
 
     /** Leaves enough ports for the three config servers and the largest possible groups. */
     private static final int MAX_FIRST_PORT = 65_535 - 3 - MAX_GROUPS * MAX_REPLICAS;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(names = "--groups", paramLabel = "N")
     private Integer groups;
@@ -66,11 +60,10 @@ final class ClusterUpCommand implements Callable<Integer> {
         check("--buckets", buckets, 1, Config.MAX_BUCKETS);
         check("--port", port, 0, MAX_FIRST_PORT);
         Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
-        ForegroundServers foreground = new ForegroundServers(
-                spec.commandLine().getOut(), spec.commandLine().getErr(), trace);
+        ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
         if (start(folder, foreground)) {
-            print(Text.format("cluster.running"));
-            print(Text.format("cluster.first-command") + (data == null ? "" : " --data " + data));
+            printLine(Text.format("cluster.running"));
+            printLine(Text.format("cluster.first-command") + (data == null ? "" : " --data " + data));
             foreground.awaitStopped();
         }
         return foreground.exitCode(); // servers stop only if they fail, or if the process is already exiting
@@ -95,22 +88,12 @@ final class ClusterUpCommand implements Callable<Integer> {
             return false;
         }
         if (cluster.isSharded()) {
-            print(ConfigTable.format(cluster.joinGroupsIfNew()));
+            printLine(ConfigTable.format(cluster.joinGroupsIfNew()));
         }
         return true;
     }
 
     private static OptionalInt optional(Integer number) {
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);
-    }
-
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(text);
-    }
-
-    private void printNotice(String line) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println("lab: " + line);
     }
 }

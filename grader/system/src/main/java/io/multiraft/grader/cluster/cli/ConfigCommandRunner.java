@@ -12,6 +12,7 @@ import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
@@ -19,19 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Spec.Target;
 
 /** Executes commands on the config servers and prints the results. Has the options that all these commands share. */
 @Command(sortOptions = false)
-final class ConfigCommandRunner {
+final class ConfigCommandRunner extends CommandOutput {
     /** Environment variable with the addresses of the config servers. */
     static final String CONFIG_SERVERS_VARIABLE = "LAB_CONFIG_SERVERS";
-
-    @Spec(Target.MIXEE)
-    private CommandSpec spec;
 
     @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-config")
     private String servers;
@@ -85,11 +80,10 @@ final class ConfigCommandRunner {
     }
 
     private List<Address> addresses() {
-        String inEnvironment = System.getenv(CONFIG_SERVERS_VARIABLE);
         if (servers != null) {
             return Addresses.parse("--servers", servers);
-        } else if (data == null && inEnvironment != null && !inEnvironment.isBlank()) {
-            return Addresses.parse(CONFIG_SERVERS_VARIABLE, inEnvironment);
+        } else if (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE)) {
+            return DestinationOptions.addressesIn(CONFIG_SERVERS_VARIABLE);
         }
         Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
         List<Address> localServers = ClusterFile.readIfPresent(folder)
@@ -118,12 +112,12 @@ final class ConfigCommandRunner {
     }
 
     private int print(String text) {
-        spec.commandLine().getOut().println(text);
+        printLine(text);
         return ExitCode.OK;
     }
 
     private int printError(String line) {
-        spec.commandLine().getErr().println("lab: " + line);
+        printNotice(line);
         return ExitCode.FAILURE;
     }
 }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import com.google.common.base.Strings;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** Options that choose the cluster for a client's commands: by address, environment variable or data directory. */
@@ -36,28 +38,22 @@ public final class DestinationOptions {
             return new Destination.SingleGroup(Addresses.parse("--servers", servers));
         } else if (configServers != null) {
             return new Destination.Sharded(Addresses.parse("--config", configServers));
+        } else if (data == null && isSet(SERVERS_VARIABLE)) {
+            return new Destination.SingleGroup(addressesIn(SERVERS_VARIABLE));
+        } else if (data == null && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
+            return new Destination.Sharded(addressesIn(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
         }
-        Optional<Destination> fromEnvironment = data == null ? destinationInEnvironment() : Optional.empty();
-        return fromEnvironment.orElseGet(this::localCluster);
-    }
-
-    private static Optional<Destination> destinationInEnvironment() {
-        Optional<String> groupServers = variable(SERVERS_VARIABLE);
-        Optional<String> configServers = variable(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE);
-        return groupServers
-                .<Destination>map(text -> new Destination.SingleGroup(Addresses.parse(SERVERS_VARIABLE, text)))
-                .or(() -> configServers.map(text ->
-                        new Destination.Sharded(Addresses.parse(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE, text))));
-    }
-
-    private static Optional<String> variable(String name) {
-        return Optional.ofNullable(System.getenv(name)).filter(text -> !text.isBlank());
-    }
-
-    private Destination localCluster() {
         Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
         return ClusterFile.readIfPresent(folder)
                 .map(cluster -> cluster.destination(folder))
                 .orElseThrow(() -> new IllegalArgumentException(Text.format("cluster.no-cluster", folder)));
+    }
+
+    static boolean isSet(String variable) {
+        return !Strings.nullToEmpty(System.getenv(variable)).isBlank();
+    }
+
+    static List<Address> addressesIn(String variable) {
+        return Addresses.parse(variable, System.getenv(variable));
     }
 }

@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.ClientLayerOptions;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
@@ -14,17 +15,11 @@ import java.io.PrintStream;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Spec.Target;
 
 /** Executes commands of the key-value store and prints the results. Has the options that all these commands share. */
 @Command(sortOptions = false)
-final class KvCommandRunner {
-    @Spec(Target.MIXEE)
-    private CommandSpec spec;
-
+final class KvCommandRunner extends CommandOutput {
     @Mixin
     private DestinationOptions destinationOptions;
 
@@ -73,26 +68,24 @@ final class KvCommandRunner {
                 out.println();
             }
             if (out.checkError()) { // also flushes
-                printError(Text.format("cluster.output-failed"));
-                return ExitCode.FAILURE;
+                return printError(Text.format("cluster.output-failed"));
             }
             return ExitCode.OK;
         } else if (result instanceof KvResult.NoSuchKey) {
-            printError(Text.format("cluster.no-such-key", key));
-            return ExitCode.FAILURE;
+            return printError(Text.format("cluster.no-such-key", key));
         } else if (result instanceof KvResult.TooLarge tooLarge) {
             printError(Text.format("cluster.too-large", tooLarge.limitBytes()));
             return ExitCode.CANNOT_START;
         }
         String reason = ((KvResult.GaveUp) result).reason();
-        printError(
+        return printError(
                 operation == Operation.GET
                         ? Text.format("cluster.read-timed-out", timeoutSeconds, reason)
                         : Text.format("cluster.write-timed-out", timeoutSeconds, reason));
-        return ExitCode.FAILURE;
     }
 
-    private void printError(String line) {
-        spec.commandLine().getErr().println("lab: " + line);
+    private int printError(String line) {
+        printNotice(line);
+        return ExitCode.FAILURE;
     }
 }

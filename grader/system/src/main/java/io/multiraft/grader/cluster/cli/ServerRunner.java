@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster.cli;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.Routes;
@@ -15,17 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Spec.Target;
 
 /** Runs a server. Has the options that all kinds of servers share. */
 @Command(sortOptions = false)
-final class ServerRunner {
-    @Spec(Target.MIXEE)
-    private CommandSpec spec;
-
+final class ServerRunner extends CommandOutput {
     @Option(names = "--id", paramLabel = "N", required = true)
     private int id;
 
@@ -75,11 +70,6 @@ final class ServerRunner {
         return ServiceOptions.BATCHED.withCompactAfterBytes(compactAfterBytes);
     }
 
-    /** Prints a notice before the server starts. */
-    void printNotice(String line) {
-        spec.commandLine().getErr().println("lab: " + line);
-    }
-
     /** Like {@link #run}, for a server that connects only to its peers: other routes are not allowed. */
     int runWithPeersOnly(ServerDefinition definition) {
         for (Address peer : Addresses.parseRoutes(routes).keySet()) {
@@ -93,8 +83,7 @@ final class ServerRunner {
     /** Runs a server until it stops, and returns the exit code. */
     int run(ServerDefinition definition) {
         Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
-        ForegroundServers foreground = new ForegroundServers(
-                spec.commandLine().getOut(), spec.commandLine().getErr(), trace);
+        ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
         foreground.open(definition.withFirstStart(firstStart), data, parsedRoutes);
         definition.peers().stream()
                 .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
