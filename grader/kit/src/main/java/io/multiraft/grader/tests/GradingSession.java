@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.sim.SimRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -47,9 +48,12 @@ public final class GradingSession {
         return session;
     }
 
-    /** The seed of run {@code runNumber} of {@code test} if the seed of the whole grading is {@code baseSeed}. */
+    /**
+     * The seed of run {@code runNumber} of {@code test} if the seed of the whole grading is {@code baseSeed}. It has
+     * only 48 bits, so that it is short enough to type.
+     */
     public static long seedOf(long baseSeed, String test, long runNumber) {
-        return TrialExtension.seedOf(baseSeed, test, runNumber);
+        return SimRandom.mix(SimRandom.mix(baseSeed, test), runNumber) >>> 16;
     }
 
     /** Executes {@code tests} with this session. Afterwards, the thread no longer keeps the last run in memory. */
@@ -85,15 +89,13 @@ public final class GradingSession {
         return this;
     }
 
-    long seedOf(String test, long runNumber) {
-        return givenSeeds
-                .map(seeds -> seeds.get((int) runNumber))
-                .orElseGet(() -> TrialExtension.seedOf(baseSeed, test, runNumber));
+    long firstSeed(String test) {
+        return givenSeeds.map(seeds -> seeds.get(0)).orElseGet(() -> seedOf(baseSeed, test, 0));
     }
 
     List<Long> seeds(Graded graded, String test) {
         return givenSeeds.orElseGet(() -> LongStream.range(0, graded.runs())
-                .mapToObj(runNumber -> TrialExtension.seedOf(baseSeed, test, runNumber))
+                .mapToObj(runNumber -> seedOf(baseSeed, test, runNumber))
                 .toList());
     }
 
@@ -115,15 +117,7 @@ public final class GradingSession {
         return isInIde;
     }
 
-    Implementations implementations() {
-        return implementations;
-    }
-
-    RunRecorder recorder() {
-        return recorder;
-    }
-
-    Optional<Schedule> givenSchedule() {
-        return Optional.ofNullable(givenSchedule);
+    Trial.Context contextOf(String step, long seed) {
+        return new Trial.Context(implementations, step, seed, metrics, recorder, Optional.ofNullable(givenSchedule));
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -22,7 +22,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
     public Object resolveParameter(ParameterContext parameter, ExtensionContext extension) {
         // JUnit needs an argument, but interceptTestMethod creates another trial for each run
         return newTrial(
-                extension.getRequiredTestMethod(), GradingSession.current().seedOf(testName(extension), 0));
+                extension.getRequiredTestMethod(), GradingSession.current().firstSeed(testName(extension)));
     }
 
     @Override
@@ -55,14 +55,8 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
 
     /** Creates the subclass of {@link Trial} that the method takes as its parameter. */
     private static Trial newTrial(Method method, long seed) {
-        GradingSession session = GradingSession.current();
-        Trial.Context context = new Trial.Context(
-                session.implementations(),
-                method.getAnnotation(Graded.class).step(),
-                seed,
-                session.metrics(),
-                session.recorder(),
-                session.givenSchedule());
+        Trial.Context context = GradingSession.current()
+                .contextOf(method.getAnnotation(Graded.class).step(), seed);
         return (Trial) ReflectionSupport.newInstance(method.getParameterTypes()[0], context);
     }
 
@@ -70,8 +64,12 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
         return extension.getRequiredTestMethod().getName();
     }
 
-    /** The seed of run {@code runNumber} of {@code test}. It has only 48 bits, so that it is short enough to type. */
-    static long seedOf(long baseSeed, String test, long runNumber) {
-        return SimRandom.mix(SimRandom.mix(baseSeed, test), runNumber) >>> 16;
+    /** Never thrown: it is attached to a failure, so that the stack trace shows the seed and how to reproduce the run. */
+    private static final class FailedRun extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        FailedRun(String test, long seed) {
+            super(Text.format("result.reproduce", seed, test), null, false, false);
+        }
     }
 }

@@ -42,17 +42,18 @@ public final class ConfigCommandGenerator {
     /** Returns a random Join, Leave or Move, which may be invalid, or an empty command. */
     public ConfigCommand randomChange(SimRandom random) {
         return switch (random.nextInt(9)) {
-            case 0, 1, 2, 3 -> join(random);
+            case 0, 1, 2, 3 -> randomJoin(random);
             case 4, 5 -> ConfigCommands.leave(randomGids(random));
             case 6, 7 -> ConfigCommands.move(random.nextInt(nBuckets), randomGid(random));
             default -> invalidCommand(random);
         };
     }
 
-    private ConfigCommand join(SimRandom random) {
-        Join.Builder join = Join.newBuilder().setNoRebalance(random.chancePermille(250));
-        randomGids(random).forEach(gid -> join.addGroups(group(gid, random)));
-        return command(join);
+    private ConfigCommand randomJoin(SimRandom random) {
+        boolean noRebalance = random.chancePermille(250);
+        return join(
+                noRebalance,
+                randomGids(random).stream().map(gid -> group(gid, random)).toList());
     }
 
     private Group group(long gid, SimRandom random) {
@@ -88,18 +89,16 @@ public final class ConfigCommandGenerator {
         long gid = randomGid(random);
         return switch (random.nextInt(12)) {
             case 0 -> ConfigCommand.getDefaultInstance();
-            case 1 -> command(Join.newBuilder());
-            case 2 -> command(Join.newBuilder().addGroups(group(-random.nextInt(2), random)));
-            case 3 -> command(Join.newBuilder().addGroups(group(gid, random)).addGroups(group(gid, random)));
-            case 4 -> command(Join.newBuilder().addGroups(Group.newBuilder().setGid(gid)));
-            case 5 ->
-                command(Join.newBuilder()
-                        .addGroups(group(gid, random).toBuilder().addAddresses("")));
-            case 6 -> command(Join.newBuilder().addGroups(withDuplicateAddress(group(gid, random))));
-            case 7 ->
-                command(Join.newBuilder()
-                        .addGroups(group(gid, random).toBuilder()
-                                .addAddresses("x".repeat(Config.MAX_ADDRESS_LENGTH + 1))));
+            case 1 -> join();
+            case 2 -> join(group(-random.nextInt(2), random));
+            case 3 -> join(group(gid, random), group(gid, random));
+            case 4 -> join(Group.newBuilder().setGid(gid).build());
+            case 5 -> join(withAddress(group(gid, random), ""));
+            case 6 -> {
+                Group group = group(gid, random);
+                yield join(withAddress(group, group.getAddresses(0)));
+            }
+            case 7 -> join(withAddress(group(gid, random), "x".repeat(Config.MAX_ADDRESS_LENGTH + 1)));
             case 8 -> ConfigCommands.leave(List.of());
             case 9 -> ConfigCommands.leave(List.of(gid, gid));
             case 10 -> ConfigCommands.move(random.chancePermille(500) ? nBuckets : -1, gid);
@@ -107,11 +106,18 @@ public final class ConfigCommandGenerator {
         };
     }
 
-    private static Group withDuplicateAddress(Group group) {
-        return group.toBuilder().addAddresses(group.getAddresses(0)).build();
+    private static Group withAddress(Group group, String address) {
+        return group.toBuilder().addAddresses(address).build();
     }
 
-    private static ConfigCommand command(Join.Builder join) {
+    /** A Join of exactly these groups, which need not be valid. */
+    public static ConfigCommand join(boolean noRebalance, List<Group> groups) {
+        Join.Builder join = Join.newBuilder().setNoRebalance(noRebalance).addAllGroups(groups);
         return ConfigCommand.newBuilder().setJoin(join).build();
+    }
+
+    /** Like {@link #join(boolean, List)}, with rebalancing. */
+    public static ConfigCommand join(Group... groups) {
+        return join(/* noRebalance= */ false, List.of(groups));
     }
 }

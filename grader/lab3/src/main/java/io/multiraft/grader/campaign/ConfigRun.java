@@ -44,6 +44,7 @@ public final class ConfigRun extends ReplicatedRun {
     private static final long COPY_REPLIES_TIMEOUT_MICROS = 5_000_000;
 
     private final Implementations implementations;
+    private final int nBuckets;
     private final ReplicaGroup group;
     private final ConfigHistoryChecker history;
     private final ConfigCommandGenerator commands;
@@ -55,12 +56,12 @@ public final class ConfigRun extends ReplicatedRun {
     public ConfigRun(Schedule schedule, Implementations implementations) {
         super(schedule);
         this.implementations = implementations;
-        this.group = ReplicaGroup.createObserved(
-                simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
-        this.history = new ConfigHistoryChecker((int) schedule.workload(BUCKETS));
         this.keepsHistory = schedule.workload(RaftRun.CHECK_DURABILITY) != 0;
-        this.commands = new ConfigCommandGenerator(
-                (int) schedule.workload(BUCKETS), schedule.workload(GID_BASE), (int) schedule.workload(GROUPS));
+        this.nBuckets = (int) schedule.workload(BUCKETS);
+        this.group = ReplicaGroup.createObserved(simulation, schedule.nodes(), keepsHistory);
+        this.history = new ConfigHistoryChecker(nBuckets);
+        this.commands =
+                new ConfigCommandGenerator(nBuckets, schedule.workload(GID_BASE), (int) schedule.workload(GROUPS));
         simulation.addObserver(new VersionOracle(history, simulation::eventCount));
     }
 
@@ -71,7 +72,6 @@ public final class ConfigRun extends ReplicatedRun {
 
     @Override
     void bootServers() {
-        int nBuckets = (int) schedule.workload(BUCKETS);
         for (Address server : group.servers()) {
             simulation.addNode(
                     server,

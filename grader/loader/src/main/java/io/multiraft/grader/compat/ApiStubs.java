@@ -7,7 +7,6 @@ import io.multiraft.grader.compat.EarlierApi.Member;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.service.Application;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -106,11 +105,8 @@ final class ApiStubs {
 
     /** The class file of a class of the grader. */
     static byte[] classFileOf(String type) {
-        try {
-            return Resources.toByteArray(Resources.getResource(Adapters.class, "/" + type + ".class"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(
+                () -> Resources.toByteArray(Resources.getResource(Adapters.class, "/" + type + ".class")));
     }
 
     private static <T> void addMissing(List<T> list, List<T> more, Function<T, String> key) {

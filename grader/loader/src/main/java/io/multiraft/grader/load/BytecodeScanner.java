@@ -18,9 +18,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
-import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
@@ -87,7 +85,7 @@ public final class BytecodeScanner {
         /** Throws an {@link ImplementationException} if the code must not be run. */
         public void requireAllowed() {
             refusal().ifPresent(reason -> {
-                throw new ImplementationException(ImplementationException.Kind.CODE, reason);
+                throw new ImplementationException(reason);
             });
         }
     }
@@ -133,6 +131,10 @@ public final class BytecodeScanner {
                 Text.of("load.restricted", use, restriction.advice()));
     }
 
+    private void reportUse(Restriction restriction, String place, String used) {
+        report(restriction, Text.of("load.uses", place, used));
+    }
+
     private static void add(Set<Text> findings, Text finding) {
         if (findings.size() < MAX_FINDINGS) {
             findings.add(finding.limitedTo(MAX_NAME_LENGTH));
@@ -171,9 +173,8 @@ public final class BytecodeScanner {
     private void checkImplementations(ClassNode type, MethodNode method) {
         types.libraryImplementations(type.name, method.name, method.desc)
                 .forEach(library -> NodeApi.restrictionAgainstUsing(library, library, method.name, method.desc)
-                        .ifPresent(restriction -> report(
-                                restriction,
-                                Text.of("load.uses", type.sourceFile, displayName(library, method.name)))));
+                        .ifPresent(restriction ->
+                                reportUse(restriction, type.sourceFile, displayName(library, method.name))));
     }
 
     private final class MethodScanner {
@@ -230,8 +231,7 @@ public final class BytecodeScanner {
         private void checkType(String used) {
             if (!types.isOwn(used) && !used.startsWith("[")) {
                 NodeApi.restrictionAgainstUsing(used)
-                        .ifPresent(restriction ->
-                                report(restriction, Text.of("load.uses", location(), displayName(used))));
+                        .ifPresent(restriction -> reportUse(restriction, location(), displayName(used)));
             }
         }
 
@@ -241,12 +241,8 @@ public final class BytecodeScanner {
                 add(exits, Text.of("load.uses", location(), displayName(declaring, name)));
             }
             restrictionAgainstUsing(owner, declaring, name, descriptor)
-                    .ifPresent(restriction -> report(
-                            restriction,
-                            Text.of(
-                                    "load.uses",
-                                    location(),
-                                    displayName(types.isOwn(owner) ? declaring : owner, name))));
+                    .ifPresent(restriction -> reportUse(
+                            restriction, location(), displayName(types.isOwn(owner) ? declaring : owner, name)));
         }
 
         private Optional<Restriction> restrictionAgainstUsing(
@@ -263,12 +259,8 @@ public final class BytecodeScanner {
         }
 
         private boolean isLastArgumentFalse() {
-            AbstractInsnNode previous = current.getPrevious();
-            // stack map frames are not skipped: they mark jump targets, where the argument can have another value
-            while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
-                previous = previous.getPrevious();
-            }
-            return current instanceof MethodInsnNode && previous.getOpcode() == Opcodes.ICONST_0;
+            return current instanceof MethodInsnNode
+                    && StaticFieldScanner.predecessor(current).getOpcode() == Opcodes.ICONST_0;
         }
 
         /** Whether a call of hashCode certainly returns an identity hash code. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -17,8 +18,6 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.LabelNode;
-import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
@@ -93,7 +92,7 @@ final class FieldUses {
         this.lateConstructors = findLateConstructors(classes);
         for (ClassNode type : classes) {
             for (MethodNode method : type.methods) {
-                if (usesFields(method)) {
+                if (Iterables.any(method.instructions, this::accessesField)) {
                     analyze(type, method);
                 }
             }
@@ -146,15 +145,6 @@ final class FieldUses {
         return fieldsWithMutableContent.contains(field)
                 ? Optional.ofNullable(placesOfChanges.get(field))
                 : Optional.empty();
-    }
-
-    private boolean usesFields(MethodNode method) {
-        for (AbstractInsnNode each : method.instructions) {
-            if (accessesField(each)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean accessesField(AbstractInsnNode instruction) {
@@ -222,12 +212,9 @@ final class FieldUses {
             if (!lateConstructors.contains(method)) {
                 return method.name.startsWith("<");
             }
-            AbstractInsnNode previous = access.getPrevious();
-            // stack map frames are not skipped: they mark jump targets, where the object can be another one
-            while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
-                previous = previous.getPrevious();
-            }
-            return access.getOpcode() == Opcodes.GETFIELD && previous instanceof VarInsnNode load && load.var == 0;
+            return access.getOpcode() == Opcodes.GETFIELD
+                    && StaticFieldScanner.predecessor(access) instanceof VarInsnNode load
+                    && load.var == 0;
         }
 
         private void recordChange(AbstractInsnNode instruction, SourceValue value) {

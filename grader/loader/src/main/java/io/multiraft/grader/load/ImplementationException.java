@@ -19,6 +19,11 @@ public final class ImplementationException extends RuntimeException {
 
     private final transient Text text;
 
+    /** Creates an exception of the kind {@link Kind#CODE}. */
+    ImplementationException(Text text) {
+        this(Kind.CODE, text);
+    }
+
     /** Creates an exception; users must be able to understand {@code text}. */
     public ImplementationException(Kind kind, Text text) {
         super(text.toString().replaceAll("[\\p{C}&&[^\n\t]]", "?")); // names of files can contain control characters

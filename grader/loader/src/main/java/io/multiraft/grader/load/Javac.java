@@ -72,8 +72,7 @@ final class Javac {
                 }
             }
         }
-        throw new ImplementationException(
-                ImplementationException.Kind.CODE, CompilerErrors.describe(tree, best.diagnostics(), best.output()));
+        throw new ImplementationException(CompilerErrors.describe(tree, best.diagnostics(), best.output()));
     }
 
     private Attempt attemptAgainst(EarlierApi api, List<Path> classPath) throws IOException {
@@ -111,8 +110,7 @@ final class Javac {
                             sources.entrySet().stream().map(Javac::inMemory).toList())
                     .call();
             if (limit.isExceeded()) {
-                throw new ImplementationException(
-                        ImplementationException.Kind.CODE, Text.of("load.classes-too-large", MAX_CLASS_BYTES >> 20));
+                throw new ImplementationException(Text.of("load.classes-too-large", MAX_CLASS_BYTES >> 20));
             }
             return new Attempt(compiled, diagnostics.getDiagnostics(), output.toString());
         }

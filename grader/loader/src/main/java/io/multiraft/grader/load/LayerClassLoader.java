@@ -7,7 +7,6 @@ import io.multiraft.grader.text.Text;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -37,21 +36,13 @@ final class LayerClassLoader extends URLClassLoader {
      * @throws ImplementationException if its code must not be run
      */
     LayerClassLoader(Path classes, String ownPackage, ClassLoader parent) {
-        super(new URL[] {url(classes)}, parent);
+        super(new URL[] {FileAccess.unchecked(classes.toFile().toURI()::toURL)}, parent);
         if (!ownPackage.startsWith(SourceTree.REFERENCE_PACKAGES)) { // the reference and its mutants are trusted
             BytecodeScanner.scan(new CompiledPackage(classes.toString(), ownPackage))
                     .requireAllowed();
         }
         this.classes = classes;
         this.ownPackage = ownPackage + ".";
-    }
-
-    private static URL url(Path folder) {
-        try {
-            return folder.toFile().toURI().toURL();
-        } catch (MalformedURLException e) {
-            throw new IllegalArgumentException(e);
-        }
     }
 
     @Override
@@ -79,21 +70,18 @@ final class LayerClassLoader extends URLClassLoader {
      * @throws ImplementationException if there is no such class or more than one, or if it cannot be instantiated
      */
     <F> F createFactory(Class<F> factory) {
-        List<? extends Class<?>> found = classNames().stream()
+        List<? extends Class<?>> found = classNamesIn(classes).stream()
                 .map(this::load)
                 .filter(type -> factory.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers()))
                 .toList();
         if (found.size() != 1) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
-                    Text.of(
-                            "load.not-one-factory",
-                            ownPackage.substring(0, ownPackage.length() - 1),
-                            factory.getSimpleName(),
-                            found.isEmpty()
-                                    ? Text.of("load.no-classes")
-                                    : Text.list(
-                                            found.stream().map(Class::getName).toList())));
+            throw new ImplementationException(Text.of(
+                    "load.not-one-factory",
+                    ownPackage.substring(0, ownPackage.length() - 1),
+                    factory.getSimpleName(),
+                    found.isEmpty()
+                            ? Text.of("load.no-classes")
+                            : Text.list(found.stream().map(Class::getName).toList())));
         }
         Class<?> type = found.get(0);
         instantiate(factory, type); // reports an error before the first run
@@ -117,21 +105,17 @@ final class LayerClassLoader extends URLClassLoader {
         } catch (LinkageError e) {
             thrown = e;
         } catch (ReflectiveOperationException e) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.CODE, Text.of("load.factory-not-public", type.getName()));
+            throw new ImplementationException(Text.of("load.factory-not-public", type.getName()));
         }
         if (thrown instanceof VirtualMachineError error && !(error instanceof StackOverflowError)) {
             throw error;
         }
-        throw new ImplementationException(
-                ImplementationException.Kind.CODE,
-                Text.of(
-                        "load.constructor-threw",
-                        type.getName(),
-                        CodeUnderTest.description(ThrowableSummary.of(thrown))));
+        throw new ImplementationException(Text.of(
+                "load.constructor-threw", type.getName(), CodeUnderTest.description(ThrowableSummary.of(thrown))));
     }
 
-    private List<String> classNames() {
+    /** The names of all classes in the folder {@code classes}, sorted. */
+    static List<String> classNamesIn(Path classes) {
         return FileAccess.filesIn(classes).stream()
                 .map(file -> FileAccess.relativePath(classes, file))
                 .filter(name -> name.endsWith(".class"))

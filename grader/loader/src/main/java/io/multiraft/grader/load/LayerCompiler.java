@@ -13,7 +13,6 @@ import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.DirectoryStream;
@@ -139,12 +138,9 @@ public final class LayerCompiler {
 
     /** Compiles the chosen implementation of {@code layer}. */
     public CompiledPackage compile(ImplementationChoice choice, Layer layer) {
-        Optional<ReferenceJar> published = publishedReference(choice.of(layer), layer);
-        return published.isPresent() ? extract(published.get()) : compile(SourceTree.of(home, choice.of(layer), layer));
-    }
-
-    private CompiledPackage extract(ReferenceJar jar) {
-        return cached(jar.packageName(), jar.hash(), jar::extract);
+        return publishedReference(choice.of(layer), layer)
+                .map(jar -> cached(jar.packageName(), jar.hash(), jar::extract))
+                .orElseGet(() -> compile(SourceTree.of(home, choice.of(layer), layer)));
     }
 
     /**
@@ -177,11 +173,7 @@ public final class LayerCompiler {
     private CompiledPackage cached(String packageName, String version, ClassSource classes) {
         Path target = cache.resolve(packageName + "-" + version);
         if (!Files.exists(target.resolve(COMPLETE_MARKER))) {
-            try {
-                addToCache(target, classes);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            FileAccess.runUnchecked(() -> addToCache(target, classes));
         }
         return new CompiledPackage(target.toString(), packageName);
     }
@@ -230,22 +222,12 @@ public final class LayerCompiler {
     }
 
     /** All classes of a layer must be in its package or a subpackage. */
-    private static void rejectClassesOutsidePackage(SourceTree tree, Path target) throws IOException {
-        Path packageFolder = target.resolve(tree.packageName().replace('.', '/'));
-        try (Stream<Path> paths = Files.walk(target)) {
-            Optional<Path> outsider = paths.filter(
-                            path -> path.toString().endsWith(".class") && !path.startsWith(packageFolder))
-                    .findFirst();
-            if (outsider.isPresent()) {
-                String name = target.relativize(outsider.get()).toString();
+    private static void rejectClassesOutsidePackage(SourceTree tree, Path target) {
+        for (String name : LayerClassLoader.classNamesIn(target)) {
+            if (!name.startsWith(tree.packageName() + ".")) {
+                Path folder = tree.repository().relativize(tree.folder());
                 throw new ImplementationException(
-                        ImplementationException.Kind.CODE,
-                        Text.of(
-                                "load.class-outside-package",
-                                name.substring(0, name.length() - ".class".length())
-                                        .replace(File.separatorChar, '.'),
-                                tree.packageName(),
-                                tree.repository().relativize(tree.folder())));
+                        Text.of("load.class-outside-package", name, tree.packageName(), folder));
             }
         }
     }
@@ -275,11 +257,9 @@ public final class LayerCompiler {
     private static String newestModification(List<Path> paths) {
         long newest = 0;
         for (Path path : paths) {
-            try {
-                newest = Math.max(newest, Files.getLastModifiedTime(path).toMillis());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            newest = Math.max(
+                    newest,
+                    FileAccess.unchecked(() -> Files.getLastModifiedTime(path)).toMillis());
         }
         return Long.toHexString(newest);
     }

@@ -3,13 +3,13 @@ package io.multiraft.grader.load;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -47,14 +47,8 @@ public record ReferenceJar(Path file, String packageName) {
 
     /** A hash of the content. */
     String hash() {
-        try {
-            return MoreFiles.asByteSource(file)
-                    .hash(Hashing.sha256())
-                    .toString()
-                    .substring(0, 16);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() ->
+                MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString().substring(0, 16));
     }
 
     /**
@@ -73,9 +67,7 @@ public record ReferenceJar(Path file, String packageName) {
                         && entry.getName().endsWith(CLASS_SUFFIX)
                         && target.startsWith(folder)) {
                     Files.createDirectories(target.getParent());
-                    try (OutputStream out = Files.newOutputStream(target)) {
-                        jar.transferTo(out);
-                    }
+                    Files.copy(jar, target, StandardCopyOption.REPLACE_EXISTING);
                     classes++;
                 }
             }

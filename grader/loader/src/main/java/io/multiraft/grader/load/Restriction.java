@@ -11,79 +11,56 @@ import java.util.stream.Stream;
  */
 enum Restriction {
     CLOCK(
-            Effect.NOT_REPEATABLE,
             Text.of("load.clock"),
             "java.time.*.now|java.lang.System.(currentTimeMillis|nanoTime)|java.time.(Clock|InstantSource)[.].*"
                     + "|java.util.(Date|Calendar|GregorianCalendar)[.].*|java.text.(Simple)?DateFormat[.].*"),
     RANDOMNESS(
-            Effect.NOT_REPEATABLE,
             Text.of("load.randomness"),
             "java.lang.Math.random|java.lang.StrictMath.random|java.util.UUID.randomUUID|java.util.Collections.shuffle"
                     + "|java.util.(Splittable)?Random.new|java.util.random.RandomGenerator.(\\w+[.])?(of|getDefault)"
                     + "|java.math.BigInteger.probablePrime|java.util.random.RandomGeneratorFactory[.].*"
                     + "|java.util.concurrent.ThreadLocalRandom[.].*|java.security.SecureRandom[.](?!getProvider).*"),
-    IDENTITY(
-            Effect.NOT_REPEATABLE,
-            Text.of("load.identity-hash"),
-            "java.lang.System.identityHashCode|java.lang.(Object|Enum|Class).hashCode"),
-    STATIC_STATE(Effect.NOT_REPEATABLE, Text.of("load.static-state"), "java.lang.String.intern"),
+    IDENTITY(Text.of("load.identity-hash"), "java.lang.System.identityHashCode|java.lang.(Object|Enum|Class).hashCode"),
+    STATIC_STATE(Text.of("load.static-state"), "java.lang.String.intern"),
     ENVIRONMENT(
-            Effect.NOT_REPEATABLE,
             Text.of("load.environment"),
             "java.lang.System.(getenv|getProperty)|java.lang.(Boolean|Integer|Long).get(Boolean|Integer|Long)"
                     + "|java.lang.Runtime.(availableProcessors|freeMemory|maxMemory|totalMemory)"
                     + "|java.nio.ByteOrder.nativeOrder|java.nio.charset.Charset.(availableCharsets|defaultCharset)"
                     + "|java.time.ZoneId.systemDefault|java.util.(Locale|TimeZone).getDefault"),
     CALL_STACK(
-            Effect.FORBIDDEN,
             Text.of("load.call-stack"),
             "java.lang.(Throwable|Thread).(.*StackTraces?|dumpStack)|java.lang.Throwable.printStackTrace"
                     + "|java.lang.Stack(Walker|TraceElement)[.].*"),
     BLOCKING(
-            Effect.FORBIDDEN,
             Text.of("load.blocking"),
             "java.lang.Object.(wait|notify|notifyAll)|java.lang.Thread.(join|sleep)"
                     + "|java.util.concurrent.TimeUnit.(sleep|timed.*)|java.util.concurrent.locks.LockSupport[.].*"
                     + "|java.util.concurrent.*[.](await.*|take.*|put.*|acquire.*|exchange|invoke.*|join|get|offer.*"
                     + "|poll.*|tryLock|lockInterruptibly)"),
     THREADS(
-            Effect.FORBIDDEN,
             Text.of("load.threads"),
             "java.lang.(Inheritable)?Thread(Group|Local)?[.].*|java.util.Timer(Task)?[.].*|java.util.concurrent[.](?!atomic).*"
                     + "|java.util.*[.]parallel.*"),
     GARBAGE_COLLECTOR(
-            Effect.FORBIDDEN,
             Text.of("load.garbage-collector"),
             "java.lang.ref[.].*|java.util.WeakHashMap[.].*|java.lang.Object.finalize|java.lang.*[.](gc|runFinalization)"),
     FILES(
-            Effect.FORBIDDEN,
             Text.of("load.files"),
             "java.io.(File.*|RandomAccessFile|Print(Stream|Writer))[.].*|java.nio.(file|channels)[.].*"
                     + "|java.lang.Class(Loader)?.getResource.*|java.util.(ResourceBundle|zip.Zip.*|jar.*)[.].*"),
-    NETWORK(
-            Effect.FORBIDDEN,
-            Text.of("load.network"),
-            "javax?.net[.].*|java.rmi[.].*|io.grpc.*|io.multiraft.*Grpc[.].*"),
-    SERIALIZATION(Effect.FORBIDDEN, Text.of("load.serialization"), "java.io.(Object|Externalizable|Serialized).*"),
+    NETWORK(Text.of("load.network"), "javax?.net[.].*|java.rmi[.].*|io.grpc.*|io.multiraft.*Grpc[.].*"),
+    SERIALIZATION(Text.of("load.serialization"), "java.io.(Object|Externalizable|Serialized).*"),
     REFLECTION(
-            Effect.FORBIDDEN,
             Text.of("load.reflection"),
             "java.lang.(Class|ClassLoader|ClassValue|Module|ModuleLayer)[.].*|java.lang.(reflect|invoke|constant)[.].*"
                     + "|java.util.ServiceLoader[.].*|java.util.concurrent.atomic.*FieldUpdater[.].*"
                     + "|(com.google.protobuf|io.multiraft)[.].*([dD]escriptor|[aA]ccessor|[fF]ield|internal).*"),
     PROCESS(
-            Effect.FORBIDDEN,
             Text.of("load.process"),
             "java.lang.(System|Runtime|Process|ProcessBuilder|ProcessHandle|SecurityManager)[.].*"
                     + "|java.lang.management[.].*|java.util.(Locale|TimeZone).setDefault"),
-    OTHER(Effect.FORBIDDEN, Text.of("load.other-api"), ".*");
-
-    private enum Effect {
-        NOT_REPEATABLE,
-        FORBIDDEN
-    }
-
-    private final Effect effect;
+    OTHER(Text.of("load.other-api"), ".*");
 
     @SuppressWarnings("ImmutableEnumChecker") // a text is immutable
     private final Text advice;
@@ -95,8 +72,7 @@ enum Restriction {
      *
      * @param uses pattern of the uses that it explains, in the form TYPE.MEMBER
      */
-    Restriction(Effect effect, Text advice, String uses) {
-        this.effect = effect;
+    Restriction(Text advice, String uses) {
         this.advice = advice;
         this.uses = Pattern.compile(uses);
     }
@@ -117,7 +93,10 @@ enum Restriction {
 
     /** Whether code with such a use is not run, because it could affect the machine, other tests or the grading. */
     boolean isForbidden() {
-        return effect == Effect.FORBIDDEN;
+        return switch (this) {
+            case CLOCK, RANDOMNESS, IDENTITY, STATIC_STATE, ENVIRONMENT -> false; // a run is only not repeatable
+            default -> true;
+        };
     }
 
     /** The reason of the restriction and what to use instead. */

@@ -10,16 +10,17 @@ import io.multiraft.grader.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -59,8 +60,8 @@ public final class SourceMethods {
     private final List<String> lines;
     private final String className;
 
-    /** The numbers of the lines in which a declaration begins. */
-    private final Supplier<NavigableSet<Integer>> declarations = Suppliers.memoize(this::findDeclarations);
+    /** The name of each method, by the number of the line in which its declaration begins. */
+    private final Supplier<NavigableMap<Integer, String>> declarations = Suppliers.memoize(this::findDeclarations);
 
     /** The methods in {@code file}. */
     public SourceMethods(Path file) {
@@ -121,10 +122,9 @@ public final class SourceMethods {
 
     private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction) {
         int line = lineOf(marker);
-        String method = declarationAbove(line).stream()
-                .mapToObj(declaration -> declaredMethod(declaration).orElseThrow())
+        String method = Optional.ofNullable(declarations.get().lowerEntry(line))
+                .map(Map.Entry::getValue)
                 .filter(name -> !name.equals(className)) // a constructor has the name of its class
-                .findFirst()
                 .map(name -> className + "." + name)
                 .orElse(className);
         return new UnwrittenMethod(marker.group(1), file, line, method, instruction);
@@ -134,32 +134,22 @@ public final class SourceMethods {
         return 1 + CharMatcher.is('\n').countIn(text.substring(0, match.start()));
     }
 
-    /** The line of the closest declaration above {@code line}. */
-    private OptionalInt declarationAbove(int line) {
-        Integer declaration = declarations.get().lower(line);
-        return declaration == null ? OptionalInt.empty() : OptionalInt.of(declaration);
-    }
-
-    private NavigableSet<Integer> findDeclarations() {
-        return IntStream.rangeClosed(1, lines.size())
-                .filter(line -> declaredMethod(line).isPresent())
-                .boxed()
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** The name of the method whose declaration begins in {@code line}. */
-    private Optional<String> declaredMethod(int line) {
-        Matcher found = DECLARATION.matcher(lines.get(line - 1));
-        return found.matches()
-                        && !KEYWORDS.contains(found.group(2))
-                        && (!found.group(1).isEmpty() || found.group(2).equals(className))
-                ? Optional.of(found.group(2))
-                : Optional.empty();
+    private NavigableMap<Integer, String> findDeclarations() {
+        NavigableMap<Integer, String> methods = new TreeMap<>();
+        for (int line = 1; line <= lines.size(); line++) {
+            Matcher found = DECLARATION.matcher(lines.get(line - 1));
+            if (found.matches()
+                    && !KEYWORDS.contains(found.group(2))
+                    && (!found.group(1).isEmpty() || found.group(2).equals(className))) {
+                methods.put(line, found.group(2));
+            }
+        }
+        return methods;
     }
 
     /** The first sentence of the comment above the method that contains {@code marker}. */
     private String summaryAbove(MatchResult marker) {
-        int end = declarationAbove(lineOf(marker)).orElse(1) - 1;
+        int end = Objects.requireNonNullElse(declarations.get().lowerKey(lineOf(marker)), 1) - 1;
         while (end > 0 && lines.get(end - 1).strip().startsWith("@")) {
             end--;
         }
@@ -192,7 +182,9 @@ public final class SourceMethods {
                 .flatMap(tree -> tree.files().stream())
                 .filter(file -> file.endsWith(classAndName[0] + ".java"))
                 .flatMap(file -> new SourceMethods(file)
-                        .lineOf(classAndName[1]).stream().mapToObj(line -> home.relativize(file) + ":" + line))
+                        .declarations.get().entrySet().stream()
+                                .filter(declaration -> declaration.getValue().equals(classAndName[1]))
+                                .map(declaration -> home.relativize(file) + ":" + declaration.getKey()))
                 .findFirst();
     }
 
@@ -207,13 +199,6 @@ public final class SourceMethods {
                         .flatMap(tree -> tree.files().stream())
                         .filter(file -> file.endsWith(frame.group(1)))
                         .map(file -> home.relativize(file) + ":" + frame.group(2)))
-                .findFirst();
-    }
-
-    /** The line in which the declaration of {@code method} begins. */
-    private OptionalInt lineOf(String method) {
-        return IntStream.rangeClosed(1, lines.size())
-                .filter(line -> declaredMethod(line).filter(method::equals).isPresent())
                 .findFirst();
     }
 }

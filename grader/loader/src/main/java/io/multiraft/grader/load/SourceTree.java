@@ -3,14 +3,12 @@ package io.multiraft.grader.load;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -91,34 +89,28 @@ public record SourceTree(Path root, String packageName) {
         for (Path path = folder().normalize(); path != null && !path.equals(repository()); path = path.getParent()) {
             requireNoLink(path);
         }
-        try {
-            Map<String, Path> candidates = new HashMap<>();
-            addCandidates(folder(), candidates);
-            List<Path> files = SolutionFiles.select(candidates.keySet()).stream()
-                    .map(candidates::get)
-                    .toList();
-            files.forEach(this::requireNoLink);
-            files.forEach(this::requirePrintableName);
-            requireSmall(files);
-            return files;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Map<String, Path> candidates = new HashMap<>();
+        addCandidates(folder(), candidates);
+        List<Path> files = SolutionFiles.select(candidates.keySet()).stream()
+                .map(candidates::get)
+                .toList();
+        files.forEach(this::requireNoLink);
+        files.forEach(this::requirePrintableName);
+        requireSmall(files);
+        return files;
     }
 
     /** Does not look at leftovers at all: an editor may delete its temporary file at any moment. */
-    private void addCandidates(Path parent, Map<String, Path> candidates) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent)) {
-            for (Path entry : entries) {
-                if (SolutionFiles.isLeftover(entry.getFileName().toString())) {
-                    continue;
-                }
-                if (Files.isDirectory(entry)) {
-                    requireNoLink(entry);
-                    addCandidates(entry, candidates);
-                } else if (Files.isRegularFile(entry) || Files.isSymbolicLink(entry)) {
-                    candidates.put(FileAccess.relativePath(folder(), entry), entry);
-                }
+    private void addCandidates(Path parent, Map<String, Path> candidates) {
+        for (Path entry : FileAccess.unchecked(() -> MoreFiles.listFiles(parent))) {
+            if (SolutionFiles.isLeftover(entry.getFileName().toString())) {
+                continue;
+            }
+            if (Files.isDirectory(entry)) {
+                requireNoLink(entry);
+                addCandidates(entry, candidates);
+            } else if (Files.isRegularFile(entry) || Files.isSymbolicLink(entry)) {
+                candidates.put(FileAccess.relativePath(folder(), entry), entry);
             }
         }
     }
@@ -133,22 +125,19 @@ public record SourceTree(Path root, String packageName) {
         for (Path file : files()) {
             TextFile content = TextFile.decode(FileAccess.readBytes(file));
             if (content.isBinary()) {
-                throw new ImplementationException(
-                        ImplementationException.Kind.CODE, Text.of("load.not-text", printable(file)));
+                throw new ImplementationException(Text.of("load.not-text", printable(file)));
             }
             texts.put(file, content.text());
         }
         return texts;
     }
 
-    private void requireSmall(List<Path> files) throws IOException {
-        long bytes = 0;
-        for (Path file : files) {
-            bytes += Files.size(file);
-        }
+    private void requireSmall(List<Path> files) {
+        long bytes = files.stream()
+                .mapToLong(file -> FileAccess.unchecked(() -> Files.size(file)))
+                .sum();
         if (bytes > MAX_BYTES) {
             throw new ImplementationException(
-                    ImplementationException.Kind.CODE,
                     Text.of("load.sources-too-large", repository().relativize(folder()), bytes >> 20, MAX_BYTES >> 20));
         }
     }
@@ -156,8 +145,7 @@ public record SourceTree(Path root, String packageName) {
     /** A line break in a name could forge lines of a report. */
     private void requirePrintableName(Path file) {
         if (CONTROL_CHARACTER.matcher(folder().relativize(file).toString()).find()) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.CODE, Text.of("load.control-character", printable(file)));
+            throw new ImplementationException(Text.of("load.control-character", printable(file)));
         }
     }
 
@@ -169,8 +157,7 @@ public record SourceTree(Path root, String packageName) {
 
     private void requireNoLink(Path path) {
         if (Files.isSymbolicLink(path)) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.CODE, Text.of("load.symbolic-link", printable(path)));
+            throw new ImplementationException(Text.of("load.symbolic-link", printable(path)));
         }
     }
 

@@ -20,6 +20,7 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
@@ -279,5 +280,17 @@ final class StaticFieldScanner {
             }
         }
         return 0;
+    }
+
+    /**
+     * What precedes {@code instruction}, apart from labels and line numbers. Stack map frames are not skipped: they mark
+     * jump targets, where the operands can have other values.
+     */
+    static AbstractInsnNode predecessor(AbstractInsnNode instruction) {
+        AbstractInsnNode previous = instruction.getPrevious();
+        while (previous instanceof LineNumberNode || previous instanceof LabelNode) {
+            previous = previous.getPrevious();
+        }
+        return previous;
     }
 }

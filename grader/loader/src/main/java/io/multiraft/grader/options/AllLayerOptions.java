@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.options;
 
-import java.util.Map;
+import io.multiraft.grader.load.Layer;
 import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of each layer. */
@@ -13,9 +13,11 @@ public final class AllLayerOptions extends ShardLayerOptions {
     private String client;
 
     @Override
-    void addLayerOverrides(Map<String, String> implementationByLabel) {
-        super.addLayerOverrides(implementationByLabel);
-        implementationByLabel.put("config", config);
-        implementationByLabel.put("client", client);
+    String optionFor(Layer layer) {
+        return switch (layer) {
+            case CONFIG -> config;
+            case KV_CLIENT, SHARD_CLIENT -> client;
+            default -> super.optionFor(layer);
+        };
     }
 }

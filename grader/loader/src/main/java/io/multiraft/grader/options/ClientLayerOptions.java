@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.options;
 
-import java.util.Map;
+import io.multiraft.grader.load.Layer;
 import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of a client. */
@@ -11,7 +11,7 @@ public final class ClientLayerOptions extends LayerOptions {
     private String client;
 
     @Override
-    void addLayerOverrides(Map<String, String> implementationByLabel) {
-        implementationByLabel.put("client", client);
+    String optionFor(Layer layer) {
+        return layer == Layer.KV_CLIENT || layer == Layer.SHARD_CLIENT ? client : null;
     }
 }

@@ -10,11 +10,9 @@ import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option that chooses the implementation of all layers. Subclasses add options for single layers. */
@@ -26,26 +24,20 @@ public abstract class LayerOptions {
     @Option(names = "--impl", paramLabel = PARAMETER_LABEL)
     private String implementation;
 
-    /**
-     * Adds the value of each per-layer option under the label of its layer. The value is null if the option was not
-     * given.
-     */
-    abstract void addLayerOverrides(Map<String, String> implementationByLabel);
+    /** The value of the option for {@code layer}; null if there is no such option or it was not given. */
+    abstract String optionFor(Layer layer);
 
     /** Whether an implementation was requested, at least for one layer. */
     public final boolean isSpecified() {
-        Map<String, String> implementationByLabel = new HashMap<>();
-        addLayerOverrides(implementationByLabel);
-        return implementation != null || implementationByLabel.values().stream().anyMatch(Objects::nonNull);
+        return implementation != null || Stream.of(Layer.values()).anyMatch(layer -> optionFor(layer) != null);
     }
 
     /** The requested implementations. */
     public final ImplementationChoice choice() {
-        Map<String, String> implementationByLabel = new HashMap<>();
-        addLayerOverrides(implementationByLabel);
+
         ImplementationChoice choice = ImplementationChoice.all(implementation == null ? MINE : checked(implementation));
         for (Layer layer : Layer.values()) {
-            String chosen = implementationByLabel.get(layer.label());
+            String chosen = optionFor(layer);
             choice = chosen == null ? choice : choice.with(layer, checked(chosen));
         }
         return choice;

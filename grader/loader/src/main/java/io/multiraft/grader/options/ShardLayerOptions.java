@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.options;
 
-import java.util.Map;
+import io.multiraft.grader.load.Layer;
 import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of each layer of a shard server. */
@@ -16,9 +16,12 @@ public class ShardLayerOptions extends LayerOptions {
     private String shard;
 
     @Override
-    void addLayerOverrides(Map<String, String> implementationByLabel) {
-        implementationByLabel.put("raft", raft);
-        implementationByLabel.put("kv", kv);
-        implementationByLabel.put("shard", shard);
+    String optionFor(Layer layer) {
+        return switch (layer) {
+            case RAFT -> raft;
+            case KV -> kv;
+            case SHARD -> shard;
+            default -> null;
+        };
     }
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.skeleton;
 
+import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.SourceTree;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -92,11 +91,9 @@ public record Skeleton(String module, Map<String, String> files) {
         if (!Files.isDirectory(folder)) {
             return Stream.empty();
         }
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(Files::isDirectory).map(path -> path.getFileName().toString()).toList().stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() -> MoreFiles.listFiles(folder)).stream()
+                .filter(Files::isDirectory)
+                .map(path -> path.getFileName().toString());
     }
 
     private static String skeletonText(SourceTree reference, Path file, String lastStep, String packageName) {

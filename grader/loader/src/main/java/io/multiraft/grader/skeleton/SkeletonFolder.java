@@ -4,8 +4,6 @@ package io.multiraft.grader.skeleton;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,11 +64,7 @@ public final class SkeletonFolder {
             if (!skeleton.files().containsKey(name)
                     && Files.exists(file)
                     && sha256(textOf(file)).equals(hash)) {
-                try {
-                    Files.delete(file);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+                FileAccess.runUnchecked(() -> Files.delete(file));
             }
         });
     }
@@ -87,9 +81,7 @@ public final class SkeletonFolder {
                     .lines()
                     .map(line -> line.split(" {2}", 2))
                     .filter(parts -> parts.length == 2)
-                    .forEach(parts -> {
-                        hashes.put(parts[1], parts[0]);
-                    });
+                    .forEach(parts -> hashes.put(parts[1], parts[0]));
         }
         return hashes;
     }

@@ -32,29 +32,17 @@ public final class FileAccess {
 
     /** The content of a file that a program has written in UTF-8. For the files of people, see {@link TextFile}. */
     public static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return unchecked(() -> Files.readString(file));
     }
 
     /** The content of any file. */
     public static byte[] readBytes(Path file) {
-        try {
-            return Files.readAllBytes(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return unchecked(() -> Files.readAllBytes(file));
     }
 
     /** The text of the resource {@code name} in the package of the class {@code owner}. */
     public static String resource(Class<?> owner, String name) {
-        try {
-            return Resources.toString(Resources.getResource(owner, name), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return unchecked(() -> Resources.toString(Resources.getResource(owner, name), StandardCharsets.UTF_8));
     }
 
     /** All regular files in {@code folder} and its subfolders, sorted by path; none if the folder does not exist. */
@@ -127,8 +115,31 @@ public final class FileAccess {
     }
 
     /** An operation on files. */
-    interface Operation {
+    public interface Operation {
         void run() throws IOException;
+    }
+
+    /** An operation on files that has a result. */
+    public interface Query<T> {
+        T get() throws IOException;
+    }
+
+    /** The result of {@code query}, which fails like the other methods of this class. */
+    public static <T> T unchecked(Query<T> query) {
+        try {
+            return query.get();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Like {@link #unchecked}, without a result. */
+    public static void runUnchecked(Operation operation) {
+        try {
+            operation.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

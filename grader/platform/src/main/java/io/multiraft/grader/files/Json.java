@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.UncheckedIOException;
@@ -16,28 +15,16 @@ public final class Json {
 
     /** {@code value} as JSON in a single line. */
     public static String toSingleLine(Object value) {
-        try {
-            return LINE.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() -> LINE.writeValueAsString(value));
     }
 
     public static <T> T parse(String text, Class<T> type) {
-        try {
-            return LINE.readValue(text, type);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() -> LINE.readValue(text, type));
     }
 
     /** {@code value} as indented JSON. */
     public static String toIndentedText(Object value) {
-        try {
-            return PRETTY.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() -> PRETTY.writeValueAsString(value));
     }
 
     /** Writes {@code value} as indented JSON. Creates the folder if it does not exist. */

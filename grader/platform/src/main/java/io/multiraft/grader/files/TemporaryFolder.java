@@ -5,7 +5,6 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,11 +14,7 @@ public final class TemporaryFolder implements AutoCloseable {
 
     /** Creates a folder whose name begins with {@code prefix}. */
     public TemporaryFolder(String prefix) {
-        try {
-            path = Files.createTempDirectory(prefix);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        path = FileAccess.unchecked(() -> Files.createTempDirectory(prefix));
     }
 
     /** The folder. */
@@ -36,10 +31,6 @@ public final class TemporaryFolder implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            FileAccess.retryWhileInUse(this::delete);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileAccess.runUnchecked(() -> FileAccess.retryWhileInUse(this::delete));
     }
 }

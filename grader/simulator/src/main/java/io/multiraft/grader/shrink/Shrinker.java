@@ -8,7 +8,6 @@ import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * Shrinks a schedule that makes a test fail: first removes faults (delta debugging, A. Zeller and R. Hildebrandt,
@@ -159,14 +158,11 @@ public final class Shrinker {
     }
 
     private Schedule withEnvironment(int nodes, NetworkModel network, DiskModel disk) {
-        return new Schedule(
-                smallest.seed(),
-                nodes,
-                smallest.faultsEndMicros(),
-                network,
-                disk,
-                smallest.faults(),
-                new TreeMap<>(smallest.workload()));
+        return withEnvironment(nodes, smallest.faultsEndMicros(), network, disk);
+    }
+
+    private Schedule withEnvironment(int nodes, long faultsEnd, NetworkModel network, DiskModel disk) {
+        return new Schedule(smallest.seed(), nodes, faultsEnd, network, disk, smallest.faults(), smallest.workload());
     }
 
     private void simplifyFaults() {
@@ -188,16 +184,8 @@ public final class Shrinker {
     private void shortenFaultPeriod() {
         long end = (failedAtMicros / SECOND + 1) * SECOND;
         if (end < smallest.faultsEndMicros()) {
-            tryCandidate(
-                    new Schedule(
-                            smallest.seed(),
-                            smallest.nodes(),
-                            end,
-                            smallest.network(),
-                            smallest.disk(),
-                            smallest.faults(),
-                            smallest.workload()),
-                    /* additionalSeeds= */ 0);
+            Schedule shorter = withEnvironment(smallest.nodes(), end, smallest.network(), smallest.disk());
+            tryCandidate(shorter, /* additionalSeeds= */ 0);
         }
     }
 }

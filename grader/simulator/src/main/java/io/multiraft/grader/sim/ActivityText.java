@@ -15,7 +15,7 @@ final class ActivityText {
 
     /** Whether a node is running, but has either set no timer, or not replied to an old request. */
     static boolean isStalled(SimNode node, long now) {
-        boolean hasTimer = node.timers().values().stream().anyMatch(timer -> timer.due != SimNode.TimerState.NEVER);
+        boolean hasTimer = node.timers.values().stream().anyMatch(timer -> timer.due != SimNode.TimerState.NEVER);
         return node.isRunning()
                 && (!hasTimer || !describeUnansweredRequest(node, now).isEmpty());
     }
@@ -51,7 +51,7 @@ final class ActivityText {
     }
 
     private static Text describeNextTimer(SimNode node) {
-        return node.timers().entrySet().stream()
+        return node.timers.entrySet().stream()
                 .filter(timer -> timer.getValue().due != SimNode.TimerState.NEVER)
                 .min(Comparator.comparingLong((Map.Entry<String, SimNode.TimerState> timer) -> timer.getValue().due)
                         .thenComparing(Map.Entry::getKey))
@@ -60,7 +60,7 @@ final class ActivityText {
     }
 
     private static Text describeUnansweredRequest(SimNode node, long now) {
-        return node.pendingRequests().values().stream()
+        return node.pendingRequests.values().stream()
                 .filter(request -> request.sentMicros() < now - MIN_WAIT_MICROS)
                 .min(Comparator.comparingLong(Message::sentMicros).thenComparingLong(Message::id))
                 .map(request ->

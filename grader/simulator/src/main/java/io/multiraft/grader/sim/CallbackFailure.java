@@ -21,11 +21,6 @@ public final class CallbackFailure {
         return PENDING.get().failure();
     }
 
-    /** Like {@link #of(Text)}, with words that are not in the catalogue. */
-    public static RuntimeException of(String message) {
-        return of(Text.verbatim(message));
-    }
-
     /** The facts of {@code thrown}, if it is the exception of a callback that has failed in the current event. */
     static Optional<Text> factsOf(Throwable thrown) {
         return Optional.ofNullable(PENDING.get())

@@ -21,7 +21,6 @@ public final class Message {
     private final String methodName;
     private final ByteString payload;
     private final long callId;
-    private final int callerIncarnation;
     private final int senderIncarnation;
     private final Message request;
     private final long sentMicros;
@@ -30,35 +29,8 @@ public final class Message {
     private long sentEvent;
     private MessageLite parsed;
 
-    private Message(
-            long id,
-            Address from,
-            Address to,
-            String method,
-            ByteString payload,
-            long callId,
-            int callerIncarnation,
-            int senderIncarnation,
-            Message request,
-            long sentMicros,
-            boolean sentBeforeFsync,
-            long deadlineMicros) {
-        this.id = id;
-        this.from = from;
-        this.to = to;
-        this.method = method;
-        this.methodName = request != null ? request.methodName : method.substring(method.lastIndexOf('/') + 1);
-        this.payload = payload;
-        this.callId = callId;
-        this.callerIncarnation = callerIncarnation;
-        this.senderIncarnation = senderIncarnation;
-        this.request = request;
-        this.sentMicros = sentMicros;
-        this.sentBeforeFsync = sentBeforeFsync;
-        this.deadlineMicros = deadlineMicros;
-    }
-
-    static Message request(
+    /** A request. */
+    Message(
             long id,
             Address from,
             int incarnation,
@@ -69,35 +41,34 @@ public final class Message {
             long now,
             boolean sentBeforeFsync,
             long deadlineMicros) {
-        return new Message(
-                id,
-                from,
-                to,
-                method,
-                payload,
-                callId,
-                incarnation,
-                incarnation,
-                null,
-                now,
-                sentBeforeFsync,
-                deadlineMicros);
+        this.id = id;
+        this.from = from;
+        this.to = to;
+        this.method = method;
+        this.methodName = method.substring(method.lastIndexOf('/') + 1);
+        this.payload = payload;
+        this.callId = callId;
+        this.senderIncarnation = incarnation;
+        this.request = null;
+        this.sentMicros = now;
+        this.sentBeforeFsync = sentBeforeFsync;
+        this.deadlineMicros = deadlineMicros;
     }
 
-    static Message reply(long id, Message request, int incarnation, ByteString payload, long now) {
-        return new Message(
-                id,
-                request.to,
-                request.from,
-                request.method,
-                payload,
-                request.callId,
-                request.callerIncarnation,
-                incarnation,
-                request,
-                now,
-                false,
-                request.deadlineMicros);
+    /** The reply to {@code request}. */
+    Message(long id, Message request, int incarnation, ByteString payload, long now) {
+        this.id = id;
+        this.from = request.to;
+        this.to = request.from;
+        this.method = request.method;
+        this.methodName = request.methodName;
+        this.payload = payload;
+        this.callId = request.callId;
+        this.senderIncarnation = incarnation;
+        this.request = request;
+        this.sentMicros = now;
+        this.sentBeforeFsync = false;
+        this.deadlineMicros = request.deadlineMicros;
     }
 
     /** Number of the message in its run. All copies of a duplicated message have the same number. */
@@ -182,10 +153,6 @@ public final class Message {
      */
     public long callId() {
         return callId;
-    }
-
-    int callerIncarnation() {
-        return callerIncarnation;
     }
 
     /** The time after which the caller ignores a reply, on the caller's clock. */

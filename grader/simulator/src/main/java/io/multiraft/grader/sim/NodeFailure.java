@@ -41,9 +41,4 @@ public final class NodeFailure extends RuntimeException {
     public Text activityText() {
         return activity;
     }
-
-    /** The words of {@link #activityText}. */
-    public String activity() {
-        return activity.toString();
-    }
 }

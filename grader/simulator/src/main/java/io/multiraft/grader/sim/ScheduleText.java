@@ -22,11 +22,6 @@ public final class ScheduleText {
                 .toList();
     }
 
-    /** The words of {@link #lines}. */
-    public static List<String> of(Schedule schedule) {
-        return lines(schedule).stream().map(Text::toString).toList();
-    }
-
     /** Describes an effect that lasts for {@code forMicros}, in the imperative. */
     static Text of(Effect effect, long forMicros) {
         Text time = formatTime(forMicros);

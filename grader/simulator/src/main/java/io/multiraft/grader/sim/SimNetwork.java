@@ -58,12 +58,14 @@ final class SimNetwork {
 
     private final long seed;
     private final NetworkModel base;
+    private final DeliveryScheduler scheduler;
     private final Map<Address, Map<Address, LinkState>> links = new HashMap<>();
     private final List<MessageInterceptor> interceptors = new ArrayList<>();
     private final List<Effect.UnreliableNetwork> activeFaults = new ArrayList<>();
     private NetworkModel current;
 
-    SimNetwork(long seed, NetworkModel base) {
+    SimNetwork(long seed, NetworkModel base, DeliveryScheduler scheduler) {
+        this.scheduler = scheduler;
         this.seed = seed;
         this.base = base;
         this.current = base;
@@ -122,7 +124,7 @@ final class SimNetwork {
         current = new NetworkModel(base.delayMinMicros(), Math.min(base.delayMaxMicros(), 5_000), 0, 0, 0, 0);
     }
 
-    void send(Message message, DeliveryScheduler scheduler) {
+    void send(Message message) {
         LinkState link = link(message.from(), message.to());
         if (link.isCut()) {
             return;

@@ -12,7 +12,6 @@ import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.MemoryStorage.Image;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -58,17 +57,16 @@ public final class SimNode {
     }
 
     private final Address address;
-    private final int number;
+    final int number;
     private final NodeRuntime.NodeFactory nodeFactory;
 
     private int incarnation;
     private boolean up;
     private boolean paused;
-    private boolean syncing;
     private long syncCount;
     private NodePort port;
     private MemoryStorage storage;
-    private final Deque<MailboxEntry> mailbox = new ArrayDeque<>();
+    final Deque<MailboxEntry> mailbox = new ArrayDeque<>();
 
     /** Content of the disk. */
     private Image durableImage = Image.EMPTY;
@@ -84,12 +82,12 @@ public final class SimNode {
     private List<NodeEffect> effectsAwaitingSync = List.of();
 
     /** Requests without a reply, by the request ID that the node was given. */
-    private final Map<Long, Message> pendingRequests = new HashMap<>();
+    final Map<Long, Message> pendingRequests = new HashMap<>();
 
     /** Tasks without a result, by task ID. */
-    private final Map<Long, Consumer<ByteString>> pendingTasks = new HashMap<>();
+    final Map<Long, Consumer<ByteString>> pendingTasks = new HashMap<>();
 
-    private final Map<String, TimerState> timers = new HashMap<>();
+    final Map<String, TimerState> timers = new HashMap<>();
     private long lastPendingId;
 
     /** The last message sent in this incarnation, not counting replies to scripted peers; null if there is none. */
@@ -155,20 +153,8 @@ public final class SimNode {
         return nodeFactory;
     }
 
-    int number() {
-        return number;
-    }
-
     NodePort port() {
         return port;
-    }
-
-    MemoryStorage storage() {
-        return storage;
-    }
-
-    Deque<MailboxEntry> mailbox() {
-        return mailbox;
     }
 
     /** The timer with this name; it is created if it does not exist. */
@@ -178,7 +164,7 @@ public final class SimNode {
 
     /** Whether the node can handle an event now: it is running, and its disk is not syncing. */
     public boolean isReady() {
-        return up && !paused && !syncing;
+        return up && !paused && syncingImage == null;
     }
 
     void powerOn(long seed, long now) {
@@ -200,16 +186,13 @@ public final class SimNode {
     void powerOff(int survivingWritesPermille) {
         up = false;
         paused = false;
-        syncing = false;
-        durableImage = survivingImage(survivingWritesPermille);
-        syncingImage = null;
-        effectsAwaitingSync = List.of();
-        relaxedImages.clear();
+        setDurableImage(survivingImage(survivingWritesPermille));
         mailbox.clear();
         pendingRequests.clear();
         pendingTasks.clear();
         timers.clear();
-        setLastSent(null);
+        lastSent = null;
+        laterReply = null;
         port = null;
         storage = null;
     }
@@ -235,11 +218,10 @@ public final class SimNode {
         paused = value;
     }
 
-    /** Starts a sync that makes {@code image} durable; {@code effects} are released when it completes. */
-    void beginSync(Image image, List<NodeEffect> effects) {
+    /** Starts a sync that makes the storage durable; {@code effects} are released when it completes. */
+    void beginSync(List<NodeEffect> effects) {
         syncCount++;
-        syncing = true;
-        syncingImage = image;
+        syncingImage = storage.image();
         effectsAwaitingSync = effects;
     }
 
@@ -249,19 +231,24 @@ public final class SimNode {
     }
 
     void completeSync() {
-        syncing = false;
-        durableImage = syncingImage;
+        setDurableImage(syncingImage);
+    }
+
+    /** Sets the content of the disk; no write is on its way to the disk afterwards. */
+    private void setDurableImage(Image image) {
+        durableImage = image;
         syncingImage = null;
         effectsAwaitingSync = List.of();
         relaxedImages.clear();
     }
 
     /** Records the storage after relaxed writes. Returns whether these are the first ones that wait for a flush. */
-    boolean addRelaxedImage(Image image) {
-        relaxedImages.add(image);
+    boolean addRelaxedImage() {
+        relaxedImages.add(storage.image());
         return relaxedImages.size() == 1;
     }
 
+    /** Relaxed writes reach the disk, unless a sync has already made them durable. */
     void flushRelaxed() {
         if (!relaxedImages.isEmpty()) {
             durableImage = relaxedImages.get(relaxedImages.size() - 1);
@@ -279,37 +266,21 @@ public final class SimNode {
         return lastPendingId;
     }
 
-    Map<Long, Message> pendingRequests() {
-        return Collections.unmodifiableMap(pendingRequests);
-    }
-
-    Map<String, TimerState> timers() {
-        return Collections.unmodifiableMap(timers);
-    }
-
     Message lastSent() {
         return lastSent;
     }
 
-    void setLastSent(Message message) {
-        lastSent = message;
-        laterReply = null;
+    void recordSent(Message message, boolean isReplyToScriptedPeer) {
+        if (isReplyToScriptedPeer) {
+            laterReply = message;
+        } else {
+            lastSent = message;
+            laterReply = null;
+        }
     }
 
     Message laterReply() {
         return laterReply;
-    }
-
-    void setLaterReply(Message reply) {
-        laterReply = reply;
-    }
-
-    Message removePendingRequest(long requestId) {
-        return pendingRequests.remove(requestId);
-    }
-
-    Consumer<ByteString> removePendingTask(long taskId) {
-        return pendingTasks.remove(taskId);
     }
 
     void setClockRate(int permille, long now) {

@@ -84,7 +84,7 @@ public final class Simulation {
     public Simulation(long seed, NetworkModel networkModel, DiskModel disk) {
         this.seed = seed;
         this.disk = disk;
-        this.network = new SimNetwork(seed, networkModel);
+        this.network = new SimNetwork(seed, networkModel, this::deliverAfter);
     }
 
     /** The seed of the run. */
@@ -146,7 +146,21 @@ public final class Simulation {
 
     /** Schedules {@code action} for virtual time {@code timeMicros}, or for now if that time has passed. */
     public void at(long timeMicros, Runnable action) {
-        queue.add(new SimEvent.Control(Math.max(now, timeMicros), nextSequence++, action));
+        schedule(Math.max(now, timeMicros), SimEvent.OTHER, action);
+    }
+
+    private void schedule(long time, int rank, Runnable action) {
+        queue.add(new SimEvent(time, rank, nextSequence++, action));
+    }
+
+    /** Schedules an action that is dropped if {@code node} crashes before that time. */
+    private void scheduleOn(SimNode node, long time, int rank, Runnable action) {
+        int incarnation = node.incarnation();
+        schedule(time, rank, () -> {
+            if (isAlive(node, incarnation)) {
+                action.run();
+            }
+        });
     }
 
     /** Schedules {@code action} to run after {@code delayMicros} of virtual time. */
@@ -173,7 +187,7 @@ public final class Simulation {
             now = next.time();
             eventCount++;
             checkBudget();
-            step(next);
+            next.action().run();
         }
         return true;
     }
@@ -183,28 +197,6 @@ public final class Simulation {
             throw new BudgetExceeded(Text.of("sim.too-many-events", eventCount, now / 1_000_000, nodes.size()));
         } else if (sentBytes > MAX_SENT_BYTES) {
             throw new BudgetExceeded(Text.of("sim.too-many-bytes", MAX_SENT_BYTES / 1_000_000_000));
-        }
-    }
-
-    private void step(SimEvent event) {
-        if (event instanceof SimEvent.Delivery delivery) {
-            if (!delivery.link.isCut()) {
-                receive(delivery.message);
-            }
-        } else if (event instanceof SimEvent.Timer timer) {
-            fireTimer(timer);
-        } else if (event instanceof SimEvent.SyncCompletion completion) {
-            if (completion.node.isUp() && completion.node.incarnation() == completion.incarnation) {
-                completion.node.completeSync();
-                release(completion.node, completion.effects);
-                drainMailbox(completion.node);
-            }
-        } else if (event instanceof SimEvent.Flush flush) {
-            if (flush.node.isUp() && flush.node.incarnation() == flush.incarnation) {
-                flush.node.flushRelaxed();
-            }
-        } else if (event instanceof SimEvent.Control control) {
-            control.action.run();
         }
     }
 
@@ -228,26 +220,22 @@ public final class Simulation {
             long requestId = node.addPending(message);
             NodeEvent event = new NodeEvent.Request(requestId, message.from(), message.method(), message.payload());
             handleOrQueue(node, new SimNode.MailboxEntry(event, message));
-        } else if (message.callerIncarnation() == node.incarnation()) {
+        } else if (message.request().senderIncarnation() == node.incarnation()) {
             handleOrQueue(
                     node, new SimNode.MailboxEntry(new NodeEvent.Reply(message.callId(), message.payload()), message));
         }
     }
 
-    private void fireTimer(SimEvent.Timer timer) {
-        if (!timer.node.isUp() || timer.node.incarnation() != timer.incarnation) {
-            return;
-        }
-        SimNode.TimerState state = timer.node.timer(timer.name);
+    private void fireTimer(SimNode node, String name, SimNode.TimerState state) {
         if (state.queuedAt != now) {
             return; // the timer was set to an earlier time, so this event is stale
         }
         state.queuedAt = SimNode.TimerState.NEVER;
         if (state.due == now) {
             state.due = SimNode.TimerState.NEVER;
-            handleOrQueue(timer.node, new SimNode.MailboxEntry(new NodeEvent.TimerFired(timer.name), null));
+            handleOrQueue(node, new SimNode.MailboxEntry(new NodeEvent.TimerFired(name), null));
         } else {
-            scheduleTimer(timer.node, timer.name, state);
+            scheduleTimer(node, name, state);
         }
     }
 
@@ -260,7 +248,7 @@ public final class Simulation {
     private void scheduleTimer(SimNode node, String name, SimNode.TimerState state) {
         if (state.due < state.queuedAt) {
             state.queuedAt = state.due;
-            queue.add(new SimEvent.Timer(state.due, nextSequence++, node, name));
+            scheduleOn(node, state.due, SimEvent.OTHER, () -> fireTimer(node, name, state));
         }
     }
 
@@ -279,21 +267,21 @@ public final class Simulation {
     }
 
     private void handleOrQueue(SimNode node, SimNode.MailboxEntry entry) {
-        if (node.isReady() && node.mailbox().isEmpty()) {
+        if (node.isReady() && node.mailbox.isEmpty()) {
             finishBatch(node, handle(node, entry, new Batch()));
         } else {
-            node.mailbox().add(entry);
+            node.mailbox.add(entry);
         }
     }
 
     private void drainMailbox(SimNode node) {
-        if (!node.isReady() || node.mailbox().isEmpty()) {
+        if (!node.isReady() || node.mailbox.isEmpty()) {
             return;
         }
         Batch batch = new Batch();
-        int size = node.mailbox().size();
+        int size = node.mailbox.size();
         for (int i = 0; i < size; i++) {
-            handle(node, node.mailbox().remove(), batch);
+            handle(node, node.mailbox.remove(), batch);
         }
         finishBatch(node, batch);
     }
@@ -314,7 +302,7 @@ public final class Simulation {
             record(node.address(), "handles", isLate ? Text.format("sim.after-deadline", event) : event);
         }
         hash.add(now);
-        hash.add(node.number());
+        hash.add(node.number);
         if (entry.message() != null) {
             hash.add(entry.message().id());
             for (Observer observer : observers) {
@@ -408,12 +396,16 @@ public final class Simulation {
             return; // an observer crashed the node while these calls were being sent
         }
         if (batch.hasDurableWrites) {
-            node.beginSync(node.storage().image(), batch.heldEffects);
-            queue.add(new SimEvent.SyncCompletion(now + syncTime(node), nextSequence++, node, batch.heldEffects));
+            node.beginSync(batch.heldEffects);
+            scheduleOn(node, now + syncTime(node), SimEvent.DISK, () -> {
+                node.completeSync();
+                release(node, batch.heldEffects);
+                drainMailbox(node);
+            });
             return;
         }
-        if (batch.hasRelaxedWrites && node.addRelaxedImage(node.storage().image())) {
-            queue.add(new SimEvent.Flush(now + RELAXED_FLUSH_MICROS, nextSequence++, node));
+        if (batch.hasRelaxedWrites && node.addRelaxedImage()) {
+            scheduleOn(node, now + RELAXED_FLUSH_MICROS, SimEvent.DISK, node::flushRelaxed);
         }
         release(node, batch.heldEffects);
     }
@@ -422,7 +414,7 @@ public final class Simulation {
         Long fixed = fixedSyncMicros.get(node.address());
         return fixed != null
                 ? fixed
-                : SimRandom.of(SimRandom.mix(seed, 0x4449534B), node.number(), node.syncCount())
+                : SimRandom.of(SimRandom.mix(seed, 0x4449534B), node.number, node.syncCount())
                         .nextLong(disk.syncMinMicros(), disk.syncMaxMicros() + 1);
     }
 
@@ -441,11 +433,10 @@ public final class Simulation {
             if (effect instanceof NodeEffect.Call call) {
                 sendCall(node, call);
             } else if (effect instanceof NodeEffect.Reply reply) {
-                Message request = node.removePendingRequest(reply.requestId());
-                send(node, Message.reply(++lastMessageId, request, incarnation, reply.payload(), now));
+                Message request = node.pendingRequests.remove(reply.requestId());
+                send(node, new Message(++lastMessageId, request, incarnation, reply.payload(), now));
             } else if (effect instanceof NodeEffect.TaskResult result) {
-                Consumer<ByteString> onResult = node.removePendingTask(result.taskId());
-                onResult.accept(result.result());
+                node.pendingTasks.remove(result.taskId()).accept(result.result());
             } else {
                 observe(node, effect);
             }
@@ -513,7 +504,7 @@ public final class Simulation {
         if (node.isUp()) {
             send(
                     node,
-                    Message.request(
+                    new Message(
                             ++lastMessageId,
                             node.address(),
                             node.incarnation(),
@@ -533,13 +524,13 @@ public final class Simulation {
     }
 
     Message sendScriptedRequest(Address from, Address to, String method, ByteString payload) {
-        Message request = Message.request(++lastMessageId, from, 1, to, method, payload, 0, now, false, Long.MAX_VALUE);
+        Message request = new Message(++lastMessageId, from, 1, to, method, payload, 0, now, false, Long.MAX_VALUE);
         sendScripted(request);
         return request;
     }
 
     void sendScriptedReply(Message request, ByteString payload) {
-        sendScripted(Message.reply(++lastMessageId, request, 1, payload, now));
+        sendScripted(new Message(++lastMessageId, request, 1, payload, now));
     }
 
     /** Sends a message of a scripted peer. Observers do not see this, because they only judge nodes. */
@@ -549,11 +540,7 @@ public final class Simulation {
     }
 
     private void send(SimNode node, Message message) {
-        if (!message.isReply() || !scriptedPeers.containsKey(message.to())) {
-            node.setLastSent(message);
-        } else {
-            node.setLaterReply(message);
-        }
+        node.recordSent(message, message.isReply() && isScripted(message.to()));
         sentBytes += message.payload().size();
         recordSend(message);
         for (Observer observer : observers) {
@@ -573,12 +560,18 @@ public final class Simulation {
 
     private void transmit(Message message) {
         hash.add(message.payload());
-        network.send(message, (delay, copy, link) -> {
-            queue.add(new SimEvent.Delivery(now + delay, nextSequence++, copy, link));
-            if (recorder != null) {
-                recorder.onEnRoute(copy, now + delay);
+        network.send(message);
+    }
+
+    private void deliverAfter(long delay, Message message, SimNetwork.LinkState link) {
+        schedule(now + delay, SimEvent.OTHER, () -> {
+            if (!link.isCut()) {
+                receive(message);
             }
         });
+        if (recorder != null) {
+            recorder.onEnRoute(message, now + delay);
+        }
     }
 
     // ---- faults ---------------------------------------------------------------------------------------------------
@@ -593,7 +586,7 @@ public final class Simulation {
         runningNode = null;
         record(node.address(), "boots", Text.of("sim.incarnation", node.incarnation()));
         hash.add("boot");
-        hash.add(node.number());
+        hash.add(node.number);
         observers.forEach(observer -> observer.onBoot(node));
         handleOrQueue(node, new SimNode.MailboxEntry(new NodeEvent.Start(), null));
     }
@@ -614,7 +607,7 @@ public final class Simulation {
                 .forEach(effect -> observe(node, effect));
         record(node.address(), "crashes", "");
         hash.add("crash");
-        hash.add(node.number());
+        hash.add(node.number);
         node.powerOff(survivingWritesPermille);
         observers.forEach(observer -> observer.onCrash(node));
         Deque<Runnable> triggeredFaults = deferredFaults;
@@ -653,9 +646,7 @@ public final class Simulation {
         network.becomeReliable();
         fixedSyncMicros.clear();
         for (SimNode node : nodes.values()) {
-            if (!node.isUp()) {
-                powerOn(node);
-            }
+            powerOn(node);
             node.setClockRate(1000, now);
             setPaused(node, false);
         }

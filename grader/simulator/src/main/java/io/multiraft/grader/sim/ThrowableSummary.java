@@ -44,11 +44,6 @@ public record ThrowableSummary(Text description, List<StackTraceElement> frames,
         return new ThrowableSummary(textOf(thrown), framesOf(thrown), List.copyOf(causes));
     }
 
-    /** The words of {@link #description}. */
-    public String text() {
-        return description.toString();
-    }
-
     private static Text textOf(Throwable thrown) {
         Text message = CallbackFailure.factsOf(thrown).orElseGet(() -> messageOf(thrown));
         String type = thrown.getClass().getName();

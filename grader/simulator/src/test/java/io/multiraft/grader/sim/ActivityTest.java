@@ -74,9 +74,9 @@ class ActivityTest {
                 }));
         simulation.addNode(CALLER, report -> (context, services) -> call(context));
         NodeFailure failure = catchThrowableOfType(NodeFailure.class, () -> simulation.runUntil(1_000_000));
-        assertThat(failure.activity()).isEqualTo("handled RequestVote from caller");
+        assertThat(failure.activityText().toString()).isEqualTo("handled RequestVote from caller");
         assertThat(failure.thrown().causes())
-                .extracting(ThrowableSummary::text)
+                .extracting(cause -> cause.description().toString())
                 .containsExactly("java.lang.IllegalArgumentException: inner");
     }
 

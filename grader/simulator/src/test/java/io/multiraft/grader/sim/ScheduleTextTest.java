@@ -3,6 +3,8 @@ package io.multiraft.grader.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,7 +13,9 @@ class ScheduleTextTest {
     private static final long SECOND = 1_000_000;
 
     private static List<String> text(NetworkModel network, Fault... faults) {
-        return ScheduleText.of(new Schedule(1, 3, 18 * SECOND, network, DiskModel.FAST, List.of(faults), Map.of()));
+        return Lists.transform(
+                ScheduleText.lines(new Schedule(1, 3, 18 * SECOND, network, DiskModel.FAST, List.of(faults), Map.of())),
+                Text::toString);
     }
 
     @Test

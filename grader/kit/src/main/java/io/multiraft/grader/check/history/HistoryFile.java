@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
  * format, every key initially has the value {@code ""}. In the format {@code kv} no key exists initially, and {@code
  * :value nil} in the return of a get or a delete means that there was no such key.
  */
-final class HistoryFile {
+final class HistoryFile<I, O> {
     private static final Pattern KV_LINE =
             Pattern.compile("\\{:process (\\d{1,9}), :type :(invoke|ok|fail|info), :f :(get|put|append|delete), "
                     + ":key \"(.*?)\", :value (nil|\"(.*)\")\\}\\s*");
@@ -40,7 +41,19 @@ final class HistoryFile {
             "INFO\\s+jepsen\\.util\\s+-\\s+(\\d{1,9})\\s+"
                     + ":(invoke|ok|fail|info)\\s+:(read|write|cas)\\s+(nil|-?\\d{1,18}|\\[-?\\d{1,18} -?\\d{1,18}\\]|:timed-out)\\s*");
 
-    private HistoryFile() {}
+    private record PendingCall<I>(int operation, I input) {}
+
+    private final Path file;
+    private final History<I, O> history = new History<>();
+    private final Map<String, PendingCall<I>> pendingCalls = new HashMap<>();
+    private int lineNumber;
+
+    /** The process in the current line. */
+    private String process;
+
+    private HistoryFile(Path file) {
+        this.file = file;
+    }
 
     /**
      * Reads a history.
@@ -52,24 +65,21 @@ final class HistoryFile {
         List<String> lines =
                 TextFile.read(file.toString(), Files.readAllBytes(file)).lines().toList();
         return switch (format) {
-            case "kv-partitioned" ->
-                new LineReader<KvModel.Input, KvModel.Output>(
-                                file, KV_LINE, (line, reader) -> parseKvLine(line, reader, true))
-                        .read(lines, new KvModel(Optional.of(""), KvModel.DeleteSemantics.REPORTS_MISSING_KEY));
-            case "kv" ->
-                new LineReader<KvModel.Input, KvModel.Output>(
-                                file, KV_LINE, (line, reader) -> parseKvLine(line, reader, false))
-                        .read(lines, new KvModel());
+            case "kv-partitioned", "kv" -> {
+                boolean isPorcupineFormat = format.equals("kv-partitioned");
+                KvModel model = isPorcupineFormat ? new KvModel(Optional.of("")) : new KvModel();
+                yield new HistoryFile<KvModel.Input, KvModel.Output>(file)
+                        .parse(lines, KV_LINE, (line, reader) -> parseKvLine(line, reader, isPorcupineFormat), model);
+            }
             case "etcd-register-cas" ->
-                new LineReader<RegisterModel.Input, RegisterModel.Output>(
-                                file, REGISTER_LINE, HistoryFile::parseRegisterLine)
-                        .read(lines, new RegisterModel());
+                new HistoryFile<RegisterModel.Input, RegisterModel.Output>(file)
+                        .parse(lines, REGISTER_LINE, HistoryFile::parseRegisterLine, new RegisterModel());
             default -> throw new IllegalArgumentException(Text.format("history.unknown-model", file, format));
         };
     }
 
     private static void parseKvLine(
-            Matcher line, LineReader<KvModel.Input, KvModel.Output> reader, boolean isPorcupineFormat) {
+            Matcher line, HistoryFile<KvModel.Input, KvModel.Output> reader, boolean isPorcupineFormat) {
         KvModel.Kind kind = KvModel.Kind.valueOf(line.group(3).toUpperCase(Locale.ROOT));
         String type = line.group(2);
         Optional<String> value = Optional.ofNullable(line.group(6));
@@ -79,15 +89,11 @@ final class HistoryFile {
         boolean isWrite = kind == KvModel.Kind.PUT || kind == KvModel.Kind.APPEND;
         KvModel.Input input = new KvModel.Input(kind, line.group(4), isWrite ? value.orElse("") : "");
         switch (type) {
-            case "invoke" -> reader.recordCall(line.group(1), input);
-            case "info" -> reader.leavePending(line.group(1));
+            case "invoke" -> reader.recordCall(input);
+            case "info" -> reader.leavePending();
             case "fail" ->
-                reader.recordReturn(
-                        line.group(1),
-                        reader.pendingInput(line.group(1)),
-                        Optional.of(new KvModel.Refused(value.orElse(""))));
-            default ->
-                reader.recordReturn(line.group(1), input, Optional.of(parseKvOutput(kind, value, isPorcupineFormat)));
+                reader.recordReturn(reader.pendingInput(), Optional.of(new KvModel.Refused(value.orElse(""))));
+            default -> reader.recordReturn(input, Optional.of(parseKvOutput(kind, value, isPorcupineFormat)));
         }
     }
 
@@ -100,26 +106,22 @@ final class HistoryFile {
         };
     }
 
-    private static void parseRegisterLine(Matcher line, LineReader<RegisterModel.Input, RegisterModel.Output> reader) {
+    private static void parseRegisterLine(Matcher line, HistoryFile<RegisterModel.Input, RegisterModel.Output> reader) {
         String kind = line.group(3);
         String value = line.group(4);
         switch (line.group(2)) {
-            case "invoke" -> reader.recordCall(line.group(1), parseRegisterInput(kind, value));
-            case "info" -> reader.leavePending(line.group(1));
+            case "invoke" -> reader.recordCall(parseRegisterInput(kind, value));
+            case "info" -> reader.leavePending();
             case "ok" -> {
                 Optional<Long> read = kind.equals("read") && !value.equals("nil")
                         ? Optional.of(parseNumber(value))
                         : Optional.empty();
-                reader.recordReturn(
-                        line.group(1),
-                        kind.equals("read") ? new RegisterModel.Read() : parseRegisterInput(kind, value),
-                        Optional.of(new RegisterModel.Output(read, true)));
+                reader.recordReturn(parseRegisterInput(kind, value), Optional.of(new RegisterModel.Output(read, true)));
             }
             default ->
                 reader.recordReturn(
-                        line.group(1),
                         kind.equals("read") || value.equals(":timed-out")
-                                ? reader.pendingInput(line.group(1))
+                                ? reader.pendingInput()
                                 : parseRegisterInput(kind, value),
                         kind.equals("read")
                                 ? Optional.empty()
@@ -149,77 +151,49 @@ final class HistoryFile {
         }
     }
 
-    /** Reads the lines one after the other and keeps track of the pending call of each process. */
-    private static final class LineReader<I, O> {
-        private interface LineParser<I, O> {
-            /**
-             * Adds the call or return in {@code line} to the history; throws IllegalArgumentException if it is invalid.
-             */
-            void parse(Matcher line, LineReader<I, O> reader);
-        }
-
-        private record PendingCall<I>(int operation, I input) {}
-
-        private final Path file;
-        private final Pattern pattern;
-        private final LineParser<I, O> parser;
-        private final History<I, O> history = new History<>();
-        private final Map<String, PendingCall<I>> pendingCalls = new HashMap<>();
-        private int lineNumber;
-
-        LineReader(Path file, Pattern pattern, LineParser<I, O> parser) {
-            this.file = file;
-            this.pattern = pattern;
-            this.parser = parser;
-        }
-
-        <S> RecordedHistory<S, I, O> read(List<String> lines, Model<S, I, O> model) {
-            for (String each : lines) {
-                lineNumber++;
-                if (!each.isBlank()) {
-                    parseLine(each);
-                }
-            }
-            return new RecordedHistory<>(model, history.operations(), TimeFormat.LINE_NUMBERS);
-        }
-
-        private void parseLine(String text) {
+    private <S> RecordedHistory<S, I, O> parse(
+            List<String> lines, Pattern pattern, BiConsumer<Matcher, HistoryFile<I, O>> parser, Model<S, I, O> model) {
+        for (String text : lines) {
+            lineNumber++;
+            Matcher line = pattern.matcher(text);
             try {
-                Matcher matcher = pattern.matcher(text);
-                if (!matcher.matches()) {
+                if (line.matches()) {
+                    process = line.group(1);
+                    parser.accept(line, this);
+                } else if (!text.isBlank()) {
                     throw new IllegalArgumentException(Text.format("history.wrong-format"));
                 }
-                parser.parse(matcher, this);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(file + ":" + lineNumber + ": " + e.getMessage(), e);
             }
         }
+        return new RecordedHistory<>(model, history.operations(), TimeFormat.LINE_NUMBERS);
+    }
 
-        void recordCall(String process, I input) {
-            int operation = history.recordCall(Integer.parseInt(process), input, lineNumber);
-            if (pendingCalls.put(process, new PendingCall<>(operation, input)) != null) {
-                throw new IllegalArgumentException(Text.format("history.overlapping-calls", process));
-            }
+    private void recordCall(I input) {
+        int operation = history.recordCall(Integer.parseInt(process), input, lineNumber);
+        if (pendingCalls.put(process, new PendingCall<>(operation, input)) != null) {
+            throw new IllegalArgumentException(Text.format("history.overlapping-calls", process));
         }
+    }
 
-        I pendingInput(String process) {
-            PendingCall<I> call = pendingCalls.get(process);
-            if (call == null) {
-                throw new IllegalArgumentException(Text.format("history.return-without-call", process));
-            }
-            return call.input();
+    private I pendingInput() {
+        PendingCall<I> call = pendingCalls.get(process);
+        if (call == null) {
+            throw new IllegalArgumentException(Text.format("history.return-without-call", process));
         }
+        return call.input();
+    }
 
-        void recordReturn(String process, I input, Optional<O> output) {
-            if (!pendingInput(process).equals(input)) {
-                throw new IllegalArgumentException(Text.format("history.return-from-other-call", process));
-            }
-            history.recordReturn(pendingCalls.remove(process).operation(), output, lineNumber);
+    private void recordReturn(I input, Optional<O> output) {
+        if (!pendingInput().equals(input)) {
+            throw new IllegalArgumentException(Text.format("history.return-from-other-call", process));
         }
+        history.recordReturn(pendingCalls.remove(process).operation(), output, lineNumber);
+    }
 
-        /** The operation of {@code process} never returns; a later call by this process is an error. */
-        void leavePending(String process) {
-            pendingInput(process); // throws if there is no call
-        }
+    /** The operation of the process never returns; a later call by this process is an error. */
+    private void leavePending() {
+        pendingInput(); // throws if there is no call
     }
 }

@@ -50,12 +50,10 @@ public final class KvHistoryFormatter {
     private static String returnLine(int process, KvModel.Input input, KvModel.Output output) {
         if (output instanceof KvModel.Refused refused) {
             return formatLine(process, "fail", input, Optional.of(refused.reason()));
-        } else if (output instanceof KvModel.Found found) {
-            return formatLine(process, "ok", input, Optional.of(found.value()));
-        } else if (output instanceof KvModel.NoSuchKey) {
-            return formatLine(process, "ok", input, Optional.empty());
         }
-        return formatLine(process, "ok", input, Optional.of(input.value()));
+        String value = output instanceof KvModel.Found found ? found.value() : input.value();
+        return formatLine(
+                process, "ok", input, output instanceof KvModel.NoSuchKey ? Optional.empty() : Optional.of(value));
     }
 
     private static Optional<String> invokedValue(KvModel.Input input) {

@@ -17,16 +17,8 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
         PUT,
         /** Adds to the end of the value; a missing key counts as an empty value. */
         APPEND,
-        /** Removes the key and its value. */
+        /** Removes the key and its value, and reports whether the key existed. */
         DELETE
-    }
-
-    /** What a delete returns. */
-    public enum DeleteSemantics {
-        /** {@link Done} if the key existed, otherwise {@link NoSuchKey}. */
-        REPORTS_MISSING_KEY,
-        /** Always {@link Done}, whether or not the key existed. */
-        ALWAYS_SUCCEEDS
     }
 
     /**
@@ -81,11 +73,10 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
     private static final int SHORT_VALUE_CHARACTERS = 20;
 
     private final Optional<Rope> initial;
-    private final DeleteSemantics deleteSemantics;
 
-    /** An initially empty store, in which a delete reports whether the key existed. */
+    /** An initially empty store. */
     public KvModel() {
-        this(Optional.empty(), DeleteSemantics.REPORTS_MISSING_KEY);
+        this(Optional.empty());
     }
 
     /**
@@ -93,19 +84,13 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
      *
      * @param initial the initial value of every key; empty if no key exists initially
      */
-    public KvModel(Optional<String> initial, DeleteSemantics deleteSemantics) {
+    public KvModel(Optional<String> initial) {
         this.initial = initial.map(Rope::of);
-        this.deleteSemantics = deleteSemantics;
     }
 
     @Override
     public Optional<Rope> initial() {
         return initial;
-    }
-
-    /** Whether a delete that returns {@link Done} has removed an existing key. */
-    boolean deletesReportMissingKeys() {
-        return deleteSemantics == DeleteSemantics.REPORTS_MISSING_KEY;
     }
 
     @Override
@@ -124,19 +109,18 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
                 });
     }
 
-    private boolean isValidOutput(Output output, Optional<Rope> state, Kind kind) {
-        if (output instanceof Refused) {
-            return true;
-        } else if (output instanceof Found found) {
-            return kind == Kind.GET && state.isPresent() && state.get().contentEquals(found.value());
-        } else if (output instanceof NoSuchKey) {
-            return state.isEmpty() && (kind == Kind.GET || kind == Kind.DELETE);
+    private static boolean isValidOutput(Output output, Optional<Rope> state, Kind kind) {
+        return output instanceof Found found
+                ? kind == Kind.GET && state.isPresent() && state.get().contentEquals(found.value())
+                : isValidWithoutValue(output, state.isPresent(), kind);
+    }
+
+    /** Whether an operation can have {@code output}, which is not {@link Found}. */
+    static boolean isValidWithoutValue(Output output, boolean keyExists, Kind kind) {
+        if (output instanceof NoSuchKey) {
+            return !keyExists && (kind == Kind.GET || kind == Kind.DELETE);
         }
-        return switch (kind) {
-            case GET -> false;
-            case PUT, APPEND -> true;
-            case DELETE -> state.isPresent() || !deletesReportMissingKeys();
-        };
+        return output instanceof Refused || (kind != Kind.GET && (kind != Kind.DELETE || keyExists));
     }
 
     @Override

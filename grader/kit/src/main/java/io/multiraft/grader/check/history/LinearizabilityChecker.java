@@ -44,8 +44,11 @@ public final class LinearizabilityChecker {
     public static <S, I, O> Verdict<I, O> check(
             Model<S, I, O> model, List<Operation<I, O>> history, long maxSteps, Pruning pruning) {
         Deque<PartitionCheck<S, I, O>> undecided = new ArrayDeque<>();
-        partitions(model, history)
-                .forEach((key, operations) -> undecided.add(PartitionCheck.of(model, key, operations, pruning)));
+        partitions(model, history).forEach((key, operations) -> {
+            Model<?, I, O> searchedModel = pruning == Pruning.FULL ? model.specialisedFor(operations) : model;
+            PartitionSearch<?, I, O> search = new PartitionSearch<>(searchedModel, operations, pruning);
+            undecided.add(new PartitionCheck<>(model, key, operations, search));
+        });
         long steps = 0;
         while (!undecided.isEmpty() && steps < maxSteps) {
             PartitionCheck<S, I, O> partitionCheck = undecided.remove();
@@ -77,35 +80,48 @@ public final class LinearizabilityChecker {
         if (!(verdict instanceof Verdict.Undecided<I, O> undecided)) {
             return verdict;
         }
-        List<Operation<I, O>> undecidedOperations = history.stream()
+        List<Operation<I, O>> prefix = history.stream()
                 .filter(each -> undecided.partitions().contains(model.partition(each.input())))
+                .sorted(Comparator.comparingLong(Operation::callIndex))
                 .toList();
+        int total = prefix.size();
         long steps = verdict.steps();
-        for (HistoryPrefix<I, O> prefix = HistoryPrefix.of(undecidedOperations).firstHalf();
-                !prefix.operations().isEmpty();
-                prefix = prefix.firstHalf()) {
-            Verdict<I, O> prefixVerdict = check(model, prefix.operations(), maxSteps);
+        for (int size = sizeOfFirstHalf(prefix); size > 0; size = sizeOfFirstHalf(prefix)) {
+            Operation<I, O> next = prefix.get(size);
+            prefix = FirstViolation.prefixBefore(prefix, next.callIndex());
+            Verdict<I, O> prefixVerdict = check(model, prefix, maxSteps);
             steps += prefixVerdict.steps();
             if (prefixVerdict instanceof Verdict.NotLinearizable<I, O> violation) {
                 return violation.withSteps(steps);
             } else if (prefixVerdict instanceof Verdict.Linearizable) {
                 return new Verdict.Undecided<>(
-                        steps, undecided.partitions(), Optional.of(prefix.toCheckedPrefix(undecidedOperations.size())));
+                        steps,
+                        undecided.partitions(),
+                        Optional.of(new Verdict.CheckedPrefix(size, total, next.callTime())));
             }
         }
         return new Verdict.Undecided<>(steps, undecided.partitions(), Optional.empty());
     }
 
+    /**
+     * The size of the first half of {@code operations}, which are in the order of their calls. If possible, the half
+     * ends at a moment at which no operation is running, except those that never return. This may make it shorter, but
+     * not shorter than a quarter of all operations.
+     */
+    private static <I, O> int sizeOfFirstHalf(List<Operation<I, O>> operations) {
+        int half = operations.size() / 2;
+        for (int cut = half; cut > half / 2; cut--) {
+            long nextCall = operations.get(cut).callIndex();
+            if (operations.stream().limit(cut).allMatch(each -> each.isPending() || each.returnIndex() < nextCall)) {
+                return cut;
+            }
+        }
+        return half;
+    }
+
     /** A partition and the search for its linearization. */
     private record PartitionCheck<S, I, O>(
             Model<S, I, O> model, Object partition, List<Operation<I, O>> operations, PartitionSearch<?, I, O> search) {
-
-        static <S, I, O> PartitionCheck<S, I, O> of(
-                Model<S, I, O> model, Object key, List<Operation<I, O>> operations, Pruning pruning) {
-            Model<?, I, O> searchedModel = pruning == Pruning.FULL ? model.specialisedFor(operations) : model;
-            return new PartitionCheck<>(
-                    model, key, operations, new PartitionSearch<>(searchedModel, operations, pruning));
-        }
 
         Verdict.NotLinearizable<I, O> violation(long steps) {
             FirstViolation<I, O> first = FirstViolation.find(

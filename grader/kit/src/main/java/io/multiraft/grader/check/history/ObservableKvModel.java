@@ -60,8 +60,8 @@ final class ObservableKvModel implements Model<ObservableKvModel.State, Input, O
     ObservableKvModel(KvModel model, List<Operation<Input, Output>> operations) {
         this.model = model;
         List<String> distinct = new ArrayList<>();
-        outputs(operations)
-                .flatMap(output -> output instanceof Found found ? Stream.of(found) : Stream.empty())
+        operations.stream()
+                .flatMap(each -> each.output().orElse(null) instanceof Found found ? Stream.of(found) : Stream.empty())
                 .sorted(Comparator.comparing(Found::value))
                 .forEach(found -> {
                     int last = distinct.size() - 1;
@@ -71,15 +71,9 @@ final class ObservableKvModel implements Model<ObservableKvModel.State, Input, O
                     indexOfRead.put(found, distinct.size() - 1);
                 });
         this.readValues = distinct.toArray(String[]::new);
-        this.deletesRevealPresence = model.deletesReportMissingKeys()
-                && outputs(operations.stream()
-                                .filter(each -> each.input().kind() == Kind.DELETE)
-                                .toList())
-                        .anyMatch(output -> output instanceof KvModel.Done);
-    }
-
-    private static Stream<Output> outputs(List<Operation<Input, Output>> operations) {
-        return operations.stream().flatMap(each -> each.output().stream());
+        this.deletesRevealPresence = operations.stream()
+                .anyMatch(each ->
+                        each.input().kind() == Kind.DELETE && each.output().orElse(null) instanceof KvModel.Done);
     }
 
     @Override
@@ -110,18 +104,9 @@ final class ObservableKvModel implements Model<ObservableKvModel.State, Input, O
     }
 
     private boolean isValidOutput(Output output, State state, Kind kind) {
-        if (output instanceof KvModel.Refused) {
-            return true;
-        } else if (output instanceof Found found) {
-            return kind == Kind.GET && state instanceof ReadPrefix prefix && isWholeValue(prefix, found);
-        } else if (output instanceof KvModel.NoSuchKey) {
-            return state instanceof Absent && (kind == Kind.GET || kind == Kind.DELETE);
-        }
-        return switch (kind) {
-            case GET -> false;
-            case PUT, APPEND -> true;
-            case DELETE -> !(state instanceof Absent) || !model.deletesReportMissingKeys();
-        };
+        return output instanceof Found found
+                ? kind == Kind.GET && state instanceof ReadPrefix prefix && isWholeValue(prefix, found)
+                : KvModel.isValidWithoutValue(output, !(state instanceof Absent), kind);
     }
 
     /** Of the read values with this prefix, only the first in alphabetical order can be equal to it. */

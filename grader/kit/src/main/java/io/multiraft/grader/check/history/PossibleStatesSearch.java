@@ -12,25 +12,13 @@ import java.util.Set;
  * executed. It searches the linearizations of the history up to the return of this operation, which is allowed to have
  * any result. From each linearization, it collects the state just before this operation.
  */
-final class PossibleStatesSearch<S, I, O> {
+record PossibleStatesSearch<S, I, O>(
+        Model<S, I, O> model,
+        List<Operation<I, O>> operations,
+        List<Operation<I, O>> longestLinearization,
+        Operation<I, O> offendingOperation) {
     private static final long MAX_STEPS = 20_000;
     static final int MAX_STATES = 6;
-
-    private final Model<S, I, O> model;
-    private final List<Operation<I, O>> operations;
-    private final List<Operation<I, O>> longestLinearization;
-    private final Operation<I, O> offendingOperation;
-
-    PossibleStatesSearch(
-            Model<S, I, O> model,
-            List<Operation<I, O>> operations,
-            List<Operation<I, O>> longestLinearization,
-            Operation<I, O> offendingOperation) {
-        this.model = model;
-        this.operations = operations;
-        this.longestLinearization = longestLinearization;
-        this.offendingOperation = offendingOperation;
-    }
 
     /** The state of the model, and the state just before the offending operation (empty until it is linearized). */
     private record TrackedState<S>(S state, Optional<S> stateBeforeOffending) {}

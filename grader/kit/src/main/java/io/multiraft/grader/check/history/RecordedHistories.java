@@ -59,7 +59,9 @@ public final class RecordedHistories {
         if (!Files.isRegularFile(table) || !Files.isReadable(table)) {
             throw new IllegalArgumentException(Text.format("history.no-table", table));
         }
-        List<String> lines = lines(table);
+        List<String> lines = TextFile.read(table.toString(), Files.readAllBytes(table))
+                .lines()
+                .toList();
         if (lines.isEmpty() || !lines.get(0).startsWith(HEADER)) {
             throw new IllegalArgumentException(Text.format("history.no-header", table));
         }
@@ -73,12 +75,6 @@ public final class RecordedHistories {
             throw new IllegalArgumentException(Text.format("history.empty-table", table));
         }
         return all;
-    }
-
-    private static List<String> lines(Path table) throws IOException {
-        return TextFile.read(table.toString(), Files.readAllBytes(table))
-                .lines()
-                .toList();
     }
 
     private static ExpectedVerdict parseRow(Path table, int line, String[] columns) {

@@ -17,16 +17,8 @@ final class VisitedStates {
      * A set of linearized operations, and the state that it led to. The first element of {@code encodedSet} is {@link
      * #firstWord}. The words of the bit set from {@code firstWord} (inclusive) to {@link #endWord} (exclusive) follow.
      */
-    private static final class Key {
-        private final long[] encodedSet;
-        private final Object state;
-        private final int hash;
-
-        Key(long[] encodedSet, Object state, int hash) {
-            this.encodedSet = encodedSet;
-            this.state = state;
-            this.hash = hash;
-        }
+    @SuppressWarnings("ArrayRecordComponent") // equals compares the elements
+    private record Key(long[] encodedSet, Object state, int hash) {
 
         @Override
         public boolean equals(Object other) {

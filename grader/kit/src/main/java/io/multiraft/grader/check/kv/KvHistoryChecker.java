@@ -85,21 +85,20 @@ public final class KvHistoryChecker {
             checkMayExceedLimit(command);
         }
         completedCount++;
-        String key = text(command.getKey().toByteArray());
+        String key = text(command.getKey());
         if (command.getOperation() == Operation.GET) {
-            lastReadValue = result instanceof KvResult.Found found
-                    ? Optional.of(text(found.value().toByteArray()))
-                    : Optional.empty();
+            lastReadValue =
+                    result instanceof KvResult.Found found ? Optional.of(text(found.value())) : Optional.empty();
         }
         if (!key.startsWith(TOKEN_KEY_PREFIX)) {
             return;
         }
         if (result instanceof KvResult.Found found) {
-            checkTokens(key, text(found.value().toByteArray()));
+            checkTokens(key, text(found.value()));
         } else if (command.getOperation() == Operation.APPEND && result instanceof KvResult.Done) {
             acknowledgedTokens
                     .computeIfAbsent(key, each -> new LinkedHashSet<>())
-                    .addAll(tokens(text(command.getValue().toByteArray())));
+                    .addAll(tokens(text(command.getValue())));
         }
     }
 
@@ -233,15 +232,12 @@ public final class KvHistoryChecker {
 
     private static KvModel.Input input(KvCommand command) {
         KvModel.Kind kind = KvModel.Kind.valueOf(command.getOperation().name());
-        return new KvModel.Input(
-                kind,
-                text(command.getKey().toByteArray()),
-                text(command.getValue().toByteArray()));
+        return new KvModel.Input(kind, text(command.getKey()), text(command.getValue()));
     }
 
     private static KvModel.Output output(KvResult result) {
         if (result instanceof KvResult.Found found) {
-            return new KvModel.Found(text(found.value().toByteArray()));
+            return new KvModel.Found(text(found.value()));
         } else if (result instanceof KvResult.NoSuchKey) {
             return new KvModel.NoSuchKey();
         } else if (result instanceof KvResult.TooLarge tooLarge) {
@@ -251,7 +247,7 @@ public final class KvHistoryChecker {
     }
 
     /** Converts arbitrary bytes to a string with one character per byte. */
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+    private static String text(ByteString bytes) {
+        return bytes.toString(StandardCharsets.ISO_8859_1);
     }
 }

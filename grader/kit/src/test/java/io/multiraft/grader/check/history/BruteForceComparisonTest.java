@@ -121,10 +121,7 @@ class BruteForceComparisonTest {
                     state.<Output>map(text -> new KvModel.Found(text.toString()))
                             .orElse(new KvModel.NoSuchKey());
                 case PUT, APPEND -> new KvModel.Done();
-                case DELETE ->
-                    state.isPresent() || !model.deletesReportMissingKeys()
-                            ? new KvModel.Done()
-                            : new KvModel.NoSuchKey();
+                case DELETE -> state.isPresent() ? new KvModel.Done() : new KvModel.NoSuchKey();
             };
         }
 
@@ -138,18 +135,13 @@ class BruteForceComparisonTest {
     }
 
     @Property(tries = 6_000, seed = "20261124")
-    void verdictsAreTheSameIfDeletesReportMissingKeys(@ForAll("events") List<ClientEvent> events) {
+    void verdictsAreTheSameIfNoKeyExistsInitially(@ForAll("events") List<ClientEvent> events) {
         assertSameVerdict(new KvModel(), events);
-    }
-
-    @Property(tries = 6_000, seed = "20261125")
-    void verdictsAreTheSameIfDeletesAlwaysSucceed(@ForAll("eventsOfOneKey") List<ClientEvent> events) {
-        assertSameVerdict(new KvModel(Optional.empty(), KvModel.DeleteSemantics.ALWAYS_SUCCEEDS), events);
     }
 
     @Property(tries = 6_000, seed = "20261126")
     void verdictsAreTheSameIfAllKeysExistInitially(@ForAll("eventsOfOneKey") List<ClientEvent> events) {
-        assertSameVerdict(new KvModel(Optional.of(""), KvModel.DeleteSemantics.REPORTS_MISSING_KEY), events);
+        assertSameVerdict(new KvModel(Optional.of("")), events);
     }
 
     private static void assertSameVerdict(KvModel model, List<ClientEvent> events) {

@@ -10,12 +10,14 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Checks that buckets are distributed evenly over the groups, with as few moves as possible. */
 public final class BalanceChecker {
@@ -37,7 +39,9 @@ public final class BalanceChecker {
         if (gids.isEmpty()) {
             return;
         }
-        long moves = countMoves(oldOwners, newOwners);
+        long moves = IntStream.range(0, oldOwners.size())
+                .filter(bucket -> !oldOwners.get(bucket).equals(newOwners.get(bucket)))
+                .count();
         long minimum = minimalMoves(oldOwners, gids);
         require(
                 moves == minimum,
@@ -73,14 +77,6 @@ public final class BalanceChecker {
                         Text.of("config.unbalanced", most.getKey(), most.getValue(), least.getKey(), least.getValue()));
     }
 
-    private static long countMoves(List<Long> oldOwners, List<Long> newOwners) {
-        long moves = 0;
-        for (int bucket = 0; bucket < oldOwners.size(); bucket++) {
-            moves += oldOwners.get(bucket).equals(newOwners.get(bucket)) ? 0 : 1;
-        }
-        return moves;
-    }
-
     /**
      * The smallest number of moves that leads to a balanced distribution. Some groups may have to own one bucket more
      * than the others. The number of moves is smallest if these are the groups that already own the most buckets.
@@ -91,9 +87,8 @@ public final class BalanceChecker {
         oldOwners.forEach(owner -> owned.computeIfPresent(owner, (gid, buckets) -> buckets + 1));
         int minBucketsPerGroup = oldOwners.size() / owned.size();
         int groupsWithOneMore = oldOwners.size() % owned.size();
-        List<Integer> descending = owned.values().stream()
-                .sorted((left, right) -> Integer.compare(right, left))
-                .toList();
+        List<Integer> descending =
+                owned.values().stream().sorted(Comparator.reverseOrder()).toList();
         long unmoved = 0;
         for (int i = 0; i < descending.size(); i++) {
             unmoved += Math.min(descending.get(i), i < groupsWithOneMore ? minBucketsPerGroup + 1 : minBucketsPerGroup);

@@ -121,14 +121,14 @@ public final class CommandRules {
                         : Text.of("config.join", gids);
             }
             case LEAVE -> Text.of("config.leave", Text.list(command.getLeave().getGidsList()));
-            case MOVE -> describe(command.getMove());
+            case MOVE ->
+                Text.of(
+                        "config.move",
+                        command.getMove().getBucket(),
+                        command.getMove().getGid());
             case QUERY -> Text.of("config.query", command.getQuery().getVersion());
             case COMMAND_NOT_SET -> Text.of("config.empty-command");
         };
-    }
-
-    private static Text describe(Move move) {
-        return Text.of("config.move", move.getBucket(), move.getGid());
     }
 
     /** What a query for {@code version} asks for. */

@@ -77,7 +77,24 @@ public final class ConfigHistoryChecker {
 
         /** Records that the operation returned {@code result}, and checks it. */
         public void recordReturn(ConfigResult result) {
-            recordResult(this, result);
+            completedCount += result instanceof ConfigResult.GaveUp ? 0 : 1;
+            if (result instanceof ConfigResult.Found found) {
+                checkFound(this, found.config());
+            } else if (result instanceof ConfigResult.NoSuchVersion) {
+                long requested = command.getQuery().getVersion();
+                require(
+                        requested > latestKnownAtCall || (requested < 0 && requested != ConfigCommands.LATEST),
+                        Property.LINEARIZABILITY,
+                        () -> Text.of("config.known-version-not-found", describe(), knowledge()));
+            } else if (result instanceof ConfigResult.Changed changed) {
+                checkChanged(this, changed.version());
+            } else if (result instanceof ConfigResult.Refused refused) {
+                mayHaveBeenExecuted = false;
+                require(
+                        !refused.message().isBlank(),
+                        Property.PROTOCOL,
+                        () -> Text.of("config.refused-without-reason", describe()));
+            }
         }
     }
 
@@ -98,27 +115,6 @@ public final class ConfigHistoryChecker {
     /** The highest version that a client has been told of. */
     public long latestKnownVersion() {
         return latestKnownVersion;
-    }
-
-    private void recordResult(Operation operation, ConfigResult result) {
-        completedCount += result instanceof ConfigResult.GaveUp ? 0 : 1;
-        if (result instanceof ConfigResult.Found found) {
-            checkFound(operation, found.config());
-        } else if (result instanceof ConfigResult.NoSuchVersion) {
-            long version = operation.command.getQuery().getVersion();
-            require(
-                    version > operation.latestKnownAtCall || (version < 0 && version != ConfigCommands.LATEST),
-                    Property.LINEARIZABILITY,
-                    () -> Text.of("config.known-version-not-found", operation.describe(), operation.knowledge()));
-        } else if (result instanceof ConfigResult.Changed changed) {
-            checkChanged(operation, changed.version());
-        } else if (result instanceof ConfigResult.Refused refused) {
-            operation.mayHaveBeenExecuted = false;
-            require(
-                    !refused.message().isBlank(),
-                    Property.PROTOCOL,
-                    () -> Text.of("config.refused-without-reason", operation.describe()));
-        }
     }
 
     private void checkFound(Operation operation, Config config) {

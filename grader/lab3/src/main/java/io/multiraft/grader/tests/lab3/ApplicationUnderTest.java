@@ -21,6 +21,7 @@ import io.multiraft.service.Application;
 
 /** The application of a config server. Tests call it directly, without a replicated service, a network or a log. */
 final class ApplicationUnderTest {
+    private final ConfigTrial trial;
     private final Application<ConfigCommand> application;
     private final int nBuckets;
     private MeasuredState state;
@@ -29,6 +30,7 @@ final class ApplicationUnderTest {
     private Text situation = Text.EMPTY;
 
     private ApplicationUnderTest(ConfigTrial trial, int nBuckets, MeasuredState state) {
+        this.trial = trial;
         this.application = trial.application(nBuckets);
         this.nBuckets = nBuckets;
         this.state = state;
@@ -40,22 +42,22 @@ final class ApplicationUnderTest {
         return new ApplicationUnderTest(trial, nBuckets, new MeasuredState());
     }
 
-    /** Creates the application of a server that starts with {@code state}, as after a restart. */
-    static ApplicationUnderTest withState(ConfigTrial trial, int nBuckets, MeasuredState state) {
-        ApplicationUnderTest restarted = new ApplicationUnderTest(trial, nBuckets, state);
+    /** Creates the application of a server that starts with a copy of this state, as after a restart. */
+    ApplicationUnderTest restartedWith(int buckets) {
+        ApplicationUnderTest restarted = new ApplicationUnderTest(trial, buckets, state.snapshot());
         restarted.situation = Text.of("config.server-restarted");
         return restarted;
     }
 
-    /** Replaces the state by that of a snapshot. */
-    void installSnapshot(MeasuredState other) {
-        state = other;
+    /** Replaces the state by a snapshot of {@code other}. */
+    void installSnapshotOf(ApplicationUnderTest other) {
+        state = other.state.snapshot();
         situation = Text.of("config.server-installed-snapshot");
         application.stateReplaced(state);
     }
 
-    MeasuredState state() {
-        return state;
+    long bytesWritten() {
+        return state.bytesWritten();
     }
 
     /** Executes a command that was received by a server with as many buckets as this one. */

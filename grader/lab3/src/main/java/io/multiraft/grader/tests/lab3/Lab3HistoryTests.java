@@ -141,9 +141,8 @@ final class Lab3HistoryTests {
                     laggingServer.execute(command);
                 }
             }
-            laggingServer.installSnapshot(server.state().snapshot());
-            ApplicationUnderTest restartedServer = ApplicationUnderTest.withState(
-                    trial, nBuckets, server.state().snapshot());
+            laggingServer.installSnapshotOf(server);
+            ApplicationUnderTest restartedServer = server.restartedWith(nBuckets);
             for (int i = 0; i < 6; i++) {
                 ConfigCommand command = generator.randomChange(random);
                 server.execute(command);
@@ -179,17 +178,14 @@ final class Lab3HistoryTests {
             created.add(server.latest());
             versionBytes += ConfigEncoding.encode(server.latest()).getSerializedSize();
             if (created.size() > 100) {
-                expectFewBytesWritten(server.state().bytesWritten(), created.size(), versionBytes);
+                expectFewBytesWritten(server.bytesWritten(), created.size(), versionBytes);
             }
         }
         expectAllVersions(created, server, Text.of("config.original-server"));
-        expectAllVersions(
-                created,
-                ApplicationUnderTest.withState(trial, 30, server.state().snapshot()),
-                Text.of("config.restarted-server"));
+        expectAllVersions(created, server.restartedWith(30), Text.of("config.restarted-server"));
         ApplicationUnderTest laggingServer = ApplicationUnderTest.withEmptyState(trial, 30);
         laggingServer.change(ConfigCommands.join(groups(1, 2, 3)));
-        laggingServer.installSnapshot(server.state().snapshot());
+        laggingServer.installSnapshotOf(server);
         expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
     }
 
@@ -225,14 +221,10 @@ final class Lab3HistoryTests {
         for (ConfigCommand first : List.of(ConfigCommands.join(groups(1, 2)), ConfigCommands.leave(List.of(4L)))) {
             ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
             boolean joined = server.execute(first).getError() == ErrorCode.OK;
-            expectStops(
-                    Text.of("config.loads-state"),
-                    () -> ApplicationUnderTest.withState(
-                            trial, 20, server.state().snapshot()));
+            expectStops(Text.of("config.loads-state"), () -> server.restartedWith(20));
             expectStops(
                     Text.of("config.receives-snapshot"),
-                    () -> ApplicationUnderTest.withEmptyState(trial, 20)
-                            .installSnapshot(server.state().snapshot()));
+                    () -> ApplicationUnderTest.withEmptyState(trial, 20).installSnapshotOf(server));
             expectStops(
                     Text.of("config.applies-first-command"),
                     () -> ApplicationUnderTest.withEmptyState(trial, 20).execute(first, 10));
@@ -248,7 +240,7 @@ final class Lab3HistoryTests {
                             "config.refusal-changed-version",
                             joined ? 1 : 0,
                             server.latest().version()));
-            ApplicationUnderTest.withState(trial, 10, server.state().snapshot()).change(ConfigCommands.join(groups(3)));
+            server.restartedWith(10).change(ConfigCommands.join(groups(3)));
         }
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.BUCKET_COUNTS));
     }

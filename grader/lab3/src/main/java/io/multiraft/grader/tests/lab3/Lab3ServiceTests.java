@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.campaign.ConfigCommandGenerator.join;
 import static io.multiraft.grader.tests.ConfigCluster.groups;
 
 import com.google.protobuf.ByteString;
@@ -14,7 +15,6 @@ import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.config.rpc.Group;
-import io.multiraft.config.rpc.Join;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ResultText;
@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** Tests the commands Join, Leave, Move and Query of the config server. */
 final class Lab3ServiceTests {
@@ -205,10 +206,7 @@ final class Lab3ServiceTests {
             int rest = bytes - sizeAfterJoin(latest, filled);
             filled.add(new Address("z".repeat(rest - (rest > 129 ? 3 : 2))));
             if (sizeAfterJoin(latest, filled) == bytes) {
-                Group group = ConfigEncoding.encodeGroup(LARGE_GID, filled);
-                return ConfigCommand.newBuilder()
-                        .setJoin(Join.newBuilder().addGroups(group).setNoRebalance(true))
-                        .build();
+                return join(/* noRebalance= */ true, List.of(ConfigEncoding.encodeGroup(LARGE_GID, filled)));
             }
         }
         throw new IllegalStateException("no Join makes the configuration " + bytes + " bytes long");
@@ -233,16 +231,16 @@ final class Lab3ServiceTests {
     }
 
     private static ConfigCommand largeJoin(int existingGroups) {
-        Join.Builder join = Join.newBuilder();
-        for (long gid = existingGroups + 1L; gid <= existingGroups + 500L; gid++) {
-            join.addGroups(group(gid, "x".repeat(80) + gid));
-        }
-        return ConfigCommand.newBuilder().setJoin(join).build();
+        return join(LongStream.rangeClosed(existingGroups + 1L, existingGroups + 500L)
+                .mapToObj(gid -> group(gid, "x".repeat(80) + gid))
+                .toArray(Group[]::new));
     }
 
-    private static ConfigCommand join(Group... groups) {
-        return ConfigCommand.newBuilder()
-                .setJoin(Join.newBuilder().addAllGroups(List.of(groups)))
+    private static ConfigRequest request(long clientId, long sequence, ConfigCommand command) {
+        return ConfigRequest.newBuilder()
+                .setClientId(clientId)
+                .setSequence(sequence)
+                .setCommand(command)
                 .build();
     }
 
@@ -264,11 +262,7 @@ final class Lab3ServiceTests {
                 List.of(ConfigCommands.join(groups(3)), ConfigCommands.move(0, 3), ConfigCommands.leave(List.of(1L)));
         long sequence = 0;
         for (ConfigCommand command : commands) {
-            ConfigRequest request = ConfigRequest.newBuilder()
-                    .setClientId(77)
-                    .setSequence(++sequence)
-                    .setCommand(command)
-                    .build();
+            ConfigRequest request = request(77, ++sequence, command);
             long version = client.latest().version() + 1;
             for (int copy = 0; copy < 3; copy++) {
                 Optional<ConfigReply> reply = cluster.call(retryingClient, leader, request, REPLY_TIMEOUT);
@@ -289,11 +283,7 @@ final class Lab3ServiceTests {
     /** A client relies on a refusal being final, so a late copy of a refused command must be refused, too. */
     private static void checkRefusalIsFinal(
             ConfigCluster cluster, ConfigCluster.Client client, ScriptedPeer retryingClient, long sequence) {
-        ConfigRequest request = ConfigRequest.newBuilder()
-                .setClientId(77)
-                .setSequence(sequence)
-                .setCommand(ConfigCommands.join(groups(2)))
-                .build();
+        ConfigRequest request = request(77, sequence, ConfigCommands.join(groups(2)));
         for (int copy = 0; copy < 2; copy++) {
             Optional<ConfigReply> reply = cluster.call(retryingClient, cluster.awaitLeader(), request, REPLY_TIMEOUT);
             cluster.require(
@@ -356,11 +346,7 @@ final class Lab3ServiceTests {
             cluster.isolate(deposed);
             cluster.awaitLeader();
             client.change(ConfigCommands.leave(List.of(10L + round)));
-            ConfigRequest query = ConfigRequest.newBuilder()
-                    .setClientId(5)
-                    .setSequence(round + 1)
-                    .setCommand(ConfigCommands.query(ConfigCommands.LATEST))
-                    .build();
+            ConfigRequest query = request(5, round + 1, ConfigCommands.query(ConfigCommands.LATEST));
             Optional<ConfigReply> reply = cluster.call(cluster.scriptedClient(), deposed, query, REPLY_TIMEOUT);
             cluster.require(
                     reply.isEmpty() || reply.get().getError() != ErrorCode.OK,
