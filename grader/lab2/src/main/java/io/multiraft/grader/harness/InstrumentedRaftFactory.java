@@ -21,36 +21,20 @@ import java.util.function.UnaryOperator;
  * Wraps the Raft implementation under test and the service on top of it. Reports to the observers of the run which
  * entries are applied, which snapshots are installed, up to where logs are compacted, when the service gets a read
  * index, and which entries the service had already applied when it booted.
+ *
+ * @param afterChange called with the applied index after each applied entry and each installed snapshot
+ * @param wrapContext applied to the context with which the service starts Raft
  */
-final class InstrumentedRaftFactory implements RaftFactory {
-    /** Report that Raft has passed a read index to the service. */
-    static final String READ_INDEX = "readIndex";
-
-    private final RaftFactory delegate;
-    private final Consumer<NodeEffect> report;
-    private final Consumer<Long> afterChange;
-    private final UnaryOperator<NodeContext> wrapContext;
+record InstrumentedRaftFactory(
+        RaftFactory delegate,
+        Consumer<NodeEffect> report,
+        Consumer<Long> afterChange,
+        UnaryOperator<NodeContext> wrapContext)
+        implements RaftFactory {
 
     /** Creates a wrapper that passes the service's context to Raft unchanged. */
     InstrumentedRaftFactory(RaftFactory delegate, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
         this(delegate, report, afterChange, UnaryOperator.identity());
-    }
-
-    /**
-     * Creates a wrapper.
-     *
-     * @param afterChange called with the applied index after each applied entry and each installed snapshot
-     * @param wrapContext applied to the context with which the service starts Raft
-     */
-    InstrumentedRaftFactory(
-            RaftFactory delegate,
-            Consumer<NodeEffect> report,
-            Consumer<Long> afterChange,
-            UnaryOperator<NodeContext> wrapContext) {
-        this.delegate = delegate;
-        this.report = report;
-        this.afterChange = afterChange;
-        this.wrapContext = wrapContext;
     }
 
     @Override
@@ -128,7 +112,7 @@ final class InstrumentedRaftFactory implements RaftFactory {
         public void readIndex(Consumer<ReadIndex> onResult) {
             raft.readIndex(result -> {
                 if (result instanceof ReadIndex.Ready ready) {
-                    reportIndex(READ_INDEX, ready.index());
+                    reportIndex(KvHarness.READ_INDEX, ready.index());
                 }
                 onResult.accept(result);
             });

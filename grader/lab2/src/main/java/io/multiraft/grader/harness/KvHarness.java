@@ -36,7 +36,7 @@ public final class KvHarness {
     private static final long REPORT_INTERVAL = 4;
 
     /** Report that the service has got a read index, to execute a read without a log entry. */
-    public static final String READ_INDEX = InstrumentedRaftFactory.READ_INDEX;
+    public static final String READ_INDEX = "readIndex";
 
     private KvHarness() {}
 

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  */
 final class CachingStore extends StoreWrapper {
     /** Longer than the clients' keys, so that it cannot collide with them. */
-    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number-of-writes".replace('-', ' '));
+    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number of writes");
 
     private final Consumer<Text> onMistake;
     private long writes;

@@ -27,11 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -281,8 +281,7 @@ final class ClientJudge implements Observer {
             return;
         }
         boolean isWithoutReply = latest.stream().allMatch(each -> each.reply().isEmpty());
-        Set<String> tried = new HashSet<>();
-        latest.forEach(each -> tried.add(each.server()));
+        Set<String> tried = latest.stream().map(Attempt::server).collect(Collectors.toSet());
         require(
                 !isWithoutReply || tried.size() == servers.size(),
                 LIVENESS,

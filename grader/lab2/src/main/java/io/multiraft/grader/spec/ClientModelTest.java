@@ -29,7 +29,9 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -57,7 +59,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private final Simulation simulation;
     private final ScriptedCluster cluster;
     private final ClientJudge judge;
-    private final List<ScriptedPeer> peers = new ArrayList<>();
+    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private final List<Message> requests = new ArrayList<>();
     private final List<ClientCommand> commands = new ArrayList<>();
 
@@ -101,7 +103,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     public void execute(List<ClientStep> steps) {
         simulation.addObserver(judge);
         simulation.addObserver(new RequestCollector());
-        cluster.servers().forEach(server -> peers.add(simulation.addScriptedPeer(server)));
+        cluster.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
         simulation.addNode(CLIENT, ignored -> new ClientNode());
         steps.forEach(this::execute);
         recoverAndCheckLiveness();
@@ -232,15 +234,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                 describe(reply),
                 commandNameOf(request),
                 (simulation.nowMicros() - request.sentMicros()) / MILLI));
-        peer(request.to().text()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
+        peers.get(request.to()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
         advanceAndCheck(2 * MILLI);
-    }
-
-    private ScriptedPeer peer(String server) {
-        return peers.stream()
-                .filter(peer -> peer.address().text().equals(server))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static Text describe(KvReply reply) {
@@ -261,7 +256,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         };
         KvReply.Builder reply = KvReply.newBuilder().setError(step.error());
         return switch (step.error()) {
-            case OK -> hasReachedOwner(request) ? ok() : wrongGroup();
+            case OK -> okIfOwner(request);
             case TOO_LARGE -> reply.setLimitBytes(++valueCounter).build();
             case NOT_LEADER -> notLeader(hint);
             default -> reply.build();
@@ -269,17 +264,14 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     }
 
     /**
-     * Whether the request has reached the right group. A request of lab 4 can be parsed as a {@code KvRequest},
+     * OK if the request has reached the right group. A request of lab 4 can be parsed as a {@code KvRequest},
      * because its first fields are the same.
      */
-    private boolean hasReachedOwner(Message request) {
-        return cluster.isResponsible(
-                cluster.groupOf(request.to().text()),
-                request.parse(KvRequest.parser()).getCommand());
-    }
-
-    private static KvReply wrongGroup() {
-        return KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build();
+    private KvReply okIfOwner(Message request) {
+        KvCommand command = request.parse(KvRequest.parser()).getCommand();
+        return cluster.isResponsible(cluster.groupOf(request.to().text()), command)
+                ? ok()
+                : KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build();
     }
 
     /** A successful reply. The value is usually unique, and sometimes empty. */
@@ -336,6 +328,6 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         if (!request.to().text().equals(leader)) {
             return notLeader(leader);
         }
-        return hasReachedOwner(request) ? ok() : wrongGroup();
+        return okIfOwner(request);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import java.util.List;
@@ -47,13 +46,12 @@ final class ClientSpecification {
 
     /** 2B 18 and 19: the result that a reply contains, if there is one. */
     static Optional<KvResult> result(Operation operation, KvReply reply) {
-        if (reply.getError() == ErrorCode.OK) {
-            return Optional.of(operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done());
-        } else if (reply.getError() == ErrorCode.NO_SUCH_KEY) {
-            return Optional.of(new KvResult.NoSuchKey());
-        }
-        return reply.getError() == ErrorCode.TOO_LARGE
-                ? Optional.of(new KvResult.TooLarge(reply.getLimitBytes()))
-                : Optional.empty();
+        return switch (reply.getError()) {
+            case OK ->
+                Optional.of(operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done());
+            case NO_SUCH_KEY -> Optional.of(new KvResult.NoSuchKey());
+            case TOO_LARGE -> Optional.of(new KvResult.TooLarge(reply.getLimitBytes()));
+            default -> Optional.empty();
+        };
     }
 }

@@ -41,8 +41,6 @@ final class GroupMember implements Raft {
      */
     record TransferredSnapshot(long lastIncludedIndex, long appliedIndex, List<StoredRecord> records) {}
 
-    private record PendingRead(Consumer<ReadIndex> onResult) {}
-
     private final ScriptedRaftGroup group;
     private final Address address;
     private final boolean isAlone;
@@ -64,7 +62,7 @@ final class GroupMember implements Raft {
     private long commitIndex;
     private long lastApplied;
     private boolean isApplying;
-    private List<PendingRead> pendingReads = new ArrayList<>();
+    private List<Consumer<ReadIndex>> pendingReads = new ArrayList<>();
     private long highestReadIndex;
     private long leadershipsLost;
     private long bytesSinceCompaction;
@@ -170,7 +168,7 @@ final class GroupMember implements Raft {
             highestReadIndex = Math.max(highestReadIndex, commitIndex);
             onResult.accept(new ReadIndex.Ready(commitIndex));
         } else {
-            pendingReads.add(new PendingRead(onResult));
+            pendingReads.add(onResult);
         }
     }
 
@@ -182,9 +180,7 @@ final class GroupMember implements Raft {
             group.beginTerm(Optional.empty());
             follow(Optional.empty());
         }
-        if (!hasAllCommittedEntries()) {
-            replaceLog();
-        }
+        adoptCommittedEntries();
         group.beginTerm(Optional.of(address));
         term = group.term();
         leader = Optional.empty();
@@ -219,18 +215,17 @@ final class GroupMember implements Raft {
     }
 
     private void failReads() {
-        List<PendingRead> failed = pendingReads;
+        List<Consumer<ReadIndex>> failed = pendingReads;
         pendingReads = new ArrayList<>();
-        failed.forEach(read -> read.onResult().accept(new ReadIndex.NotLeader(leader)));
+        failed.forEach(read -> read.accept(new ReadIndex.NotLeader(leader)));
     }
 
-    private boolean hasAllCommittedEntries() {
-        return log.size() >= group.committedIndex()
-                && log.subList(0, (int) group.committedIndex()).equals(group.committed());
-    }
-
-    private void replaceLog() {
-        log = new ArrayList<>(group.committed());
+    /** Replaces the log with the committed entries, unless it contains them all. */
+    private void adoptCommittedEntries() {
+        List<GroupEntry> committed = group.committed();
+        if (log.size() < committed.size() || !log.subList(0, committed.size()).equals(committed)) {
+            log = new ArrayList<>(committed);
+        }
     }
 
     /**
@@ -260,9 +255,7 @@ final class GroupMember implements Raft {
     void receiveEntries(int applyCount) {
         if (!group.leader().equals(Optional.of(address))) {
             follow(group.leader());
-            if (!hasAllCommittedEntries()) {
-                replaceLog();
-            }
+            adoptCommittedEntries();
             commitIndex = group.committedIndex();
         }
         apply(applyCount);
@@ -293,11 +286,11 @@ final class GroupMember implements Raft {
         if (!isOfCurrentTerm(commitIndex)) {
             commit(/* commitCount= */ 0, /* applyCount= */ 0);
         }
-        List<PendingRead> confirmed = pendingReads;
+        List<Consumer<ReadIndex>> confirmed = pendingReads;
         pendingReads = new ArrayList<>();
         highestReadIndex = Math.max(highestReadIndex, confirmed.isEmpty() ? 0 : commitIndex);
         long readIndex = commitIndex;
-        confirmed.forEach(read -> read.onResult().accept(new ReadIndex.Ready(readIndex)));
+        confirmed.forEach(read -> read.accept(new ReadIndex.Ready(readIndex)));
     }
 
     TransferredSnapshot takeSnapshot() {
@@ -314,9 +307,7 @@ final class GroupMember implements Raft {
     /** Receives a snapshot from the leader of the latest term. */
     void install(TransferredSnapshot snapshot) {
         follow(group.leader());
-        if (!hasAllCommittedEntries()) {
-            replaceLog();
-        }
+        adoptCommittedEntries();
         WriteBatch.Builder batch = WriteBatch.builder();
         snapshot.records().forEach(record -> batch.put(SNAPSHOT_KEYSPACE, record.key(), record.value()));
         context.storage().write(Durability.DURABLE, batch.build());

@@ -115,8 +115,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                         raft.electionTimeoutMin(),
                         raft.electionTimeoutMax(),
                         raft.maxPayloadBytes(),
-                        MAX_COMMAND_BYTES,
-                        false),
+                        MAX_COMMAND_BYTES),
                 Duration.ofSeconds(SimRandom.of(seed, 0x54494D45).chancePermille(250) ? 5 : 2),
                 random.nextBoolean() ? SMALL_LOG_BYTES : 100_000);
         ServiceSpecification specification = new ServiceSpecification(LIMITS, profile.hasScopes());
@@ -204,7 +203,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         } else if (step instanceof ServiceStep.Apply apply) {
             apply(apply.member().from(members), apply.entries());
         } else if (step instanceof ServiceStep.Elect election) {
-            electAnother(election.member());
+            if (members.size() > 1) {
+                election.member().ifPresentOrElse(pick -> elect(pick.from(members)), this::electOtherMember);
+            }
         } else if (step instanceof ServiceStep.Depose depose) {
             depose(depose.member().from(members));
         } else if (step instanceof ServiceStep.ConfirmReads) {
@@ -348,12 +349,6 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private void elect(GroupMember member) {
         record(Text.of("kv-spec.becomes-leader", member.address(), group.term() + 1));
         act(member, member::becomeLeader);
-    }
-
-    private void electAnother(Optional<Pick> member) {
-        if (members.size() > 1) {
-            member.ifPresentOrElse(pick -> elect(pick.from(members)), this::electOtherMember);
-        }
     }
 
     private void electOtherMember() {

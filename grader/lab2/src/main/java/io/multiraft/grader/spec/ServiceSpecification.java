@@ -92,7 +92,10 @@ record ServiceSpecification(KvLimits limits, boolean hasScopes) {
         }
         Optional<ByteString> value = Optional.ofNullable(before.data().get(command.getKey()));
         return switch (command.getOperation()) {
-            case GET -> get(before, value);
+            case GET ->
+                value.isPresent()
+                        ? new Execution(before, replied(KvReply.newBuilder().setValue(value.get())), true)
+                        : recorded(before, ErrorCode.NO_SUCH_KEY);
             case PUT -> put(before, command.getKey(), command.getValue());
             case APPEND ->
                 put(before, command.getKey(), value.orElse(ByteString.EMPTY).concat(command.getValue()));
@@ -102,12 +105,6 @@ record ServiceSpecification(KvLimits limits, boolean hasScopes) {
                         value.isPresent() ? ErrorCode.OK : ErrorCode.NO_SUCH_KEY);
             case UNRECOGNIZED -> throw new IllegalArgumentException("the model-based tests contain no such command");
         };
-    }
-
-    private static Execution get(ServiceState before, Optional<ByteString> value) {
-        return value.map(found ->
-                        new Execution(before, replied(KvReply.newBuilder().setValue(found)), true))
-                .orElseGet(() -> recorded(before, ErrorCode.NO_SUCH_KEY));
     }
 
     private Execution put(ServiceState before, ByteString key, ByteString value) {

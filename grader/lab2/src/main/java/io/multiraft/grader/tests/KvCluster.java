@@ -83,16 +83,14 @@ public final class KvCluster extends ServerGroup {
     /** Starts a new client under test with the given options. */
     public StoreClient client(KvClientOptions clientOptions) {
         Address address = new Address("c" + ++clientCount);
-        return newClient(
-                address,
-                ClientNode.ofStore(
-                        simulation, address, () -> implementations.kvClient().create(members, clientOptions))::execute);
+        var node = ClientNode.ofStore(
+                simulation, address, () -> implementations.kvClient().create(members, clientOptions));
+        return newClient(node::execute);
     }
 
     /** A new client of the grader that sends each command once, to the leader if one is known. */
     public StoreClient nonRetryingClient() {
-        GraderClient<KvRequest> caller = graderClient(random().nextLong());
-        return newClient(new Address("c" + clientCount), caller);
+        return newClient(graderClient(random().nextLong()));
     }
 
     /**
@@ -100,8 +98,7 @@ public final class KvCluster extends ServerGroup {
      * cannot remember values that the servers have lost.
      */
     public StoreClient retryingClient() {
-        GraderClient<KvRequest> caller = graderClient(random().nextLong(), /* retries= */ true);
-        return newClient(new Address("c" + clientCount), caller);
+        return newClient(graderClient(random().nextLong(), /* retries= */ true));
     }
 
     /**
@@ -135,7 +132,9 @@ public final class KvCluster extends ServerGroup {
         return replies.stream().findFirst();
     }
 
-    private StoreClient newClient(Address address, KvCaller caller) {
+    /** Wraps the client that was added last. */
+    private StoreClient newClient(KvCaller caller) {
+        Address address = new Address("c" + clientCount);
         return new StoreClient(
                 this, historyChecker, clientCount, address, caller, key -> Text.of("kv.key", key.toStringUtf8()));
     }

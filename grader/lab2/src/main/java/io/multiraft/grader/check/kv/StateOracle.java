@@ -35,9 +35,7 @@ public final class StateOracle implements Observer {
             nodesWithInstalledSnapshot.add(node);
         } else if (report.kind().equals(KvHarness.STATE)) {
             // in a STATE report, number is a hash over the values of some keys, and detail is the applied index
-            long stateHash = report.number();
-            long appliedIndex = (long) report.detail();
-            compare(node, stateHash, appliedIndex);
+            compare(node, report.number(), (long) report.detail());
         }
     }
 

@@ -223,7 +223,7 @@ final class Lab2ClientTests {
         expectResult(client, first, Text.of("kv-tests.reply-to-second-attempt"));
         PendingResult<KvResult> second = client.submit(GET);
         ReceivedRequest request = client.awaitRequest();
-        client.receiveOk(firstAttempt, String.join(", ", "first", "late"));
+        client.receiveOk(firstAttempt, "first, late");
         client.run(SHORT_TIME);
         client.require(
                 !second.isDone(),

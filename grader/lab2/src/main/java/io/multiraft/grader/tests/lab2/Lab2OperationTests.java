@@ -80,7 +80,7 @@ final class Lab2OperationTests {
         // AaAa and BBBB have the same Java hash code, and the last key has a negative one
         List<String> keys = new ArrayList<>(List.of("", "a", "aa", "a/b", "a/", "/", "AaAa", "BBBB"));
         keys.addAll(List.of("\u0000", "a\u0000", "\u00ff\u00ff", "鍵", "polygenelubricants"));
-        UnaryOperator<String> valueOf = key -> String.join(" ", "value", "of", key);
+        UnaryOperator<String> valueOf = key -> "value of " + key;
         keys.forEach(key -> client.put(key, valueOf.apply(key)));
         for (String key : keys) {
             client.expectValue(key, valueOf.apply(key), LINEARIZABILITY, Text.of("kv-tests.keys-are-distinct"));

@@ -208,7 +208,7 @@ final class Lab2ReadTests {
     void aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         // n2 has committed both entries, but n1 only knows that the first one is committed
-        n1.appendEntries(2, 1, 0, 0, 1, entry(1, "known"), entry(1, String.join(" ", "not", "known")));
+        n1.appendEntries(2, 1, 0, 0, 1, entry(1, "known"), entry(1, "not known"));
         n1.becomeLeader();
         PendingResult<ReadIndex> read = n1.readIndex();
         for (int i = 0; i < 10; i++) {

@@ -101,10 +101,8 @@ final class Lab2SessionTests {
     }
 
     private static void expectErrorAlsoForDuplicate(KvCluster cluster, KvReply reply, ErrorCode error) {
-        cluster.require(
-                reply.getError() == error,
-                EXACTLY_ONCE,
-                Text.of("kv-tests.error-not-repeated", error, reply.getError()));
+        ErrorCode actual = reply.getError();
+        cluster.require(actual == error, EXACTLY_ONCE, Text.of("kv-tests.error-not-repeated", error, actual));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)

@@ -213,7 +213,7 @@ final class Lab2SnapshotTests {
         reader.expectValue("k", "aa", EXACTLY_ONCE, Text.of("kv-tests.put-and-appended"));
         cluster.awaitAllCaughtUp();
         List<ByteString> storedKeys = cluster.dataKeys(cluster.awaitLeader());
-        ByteString value = ByteString.copyFromUtf8(String.join(" ", "a", "client's", "value"));
+        ByteString value = ByteString.copyFromUtf8("a client's value");
         storedKeys.forEach(key -> client.execute(command(PUT, key, value)));
         Text why = Text.of("kv-tests.keys-look-internal");
         if (!storedKeys.contains(ByteString.copyFromUtf8("k"))) {

@@ -29,16 +29,12 @@ final class ScopedSessionStore implements Application<KvCommand> {
 
     /** A command that copies all sessions of one scope into another. */
     static KvCommand copySessions(int from, int to) {
-        return command(COPY, from + "" + to);
+        return KvCommands.command(Operation.PUT, COPY, from + "" + to);
     }
 
     /** A command that drops all sessions of a scope. */
     static KvCommand dropSessions(int scope) {
-        return command(DROP, Integer.toString(scope));
-    }
-
-    private static KvCommand command(String action, String scopes) {
-        return KvCommands.command(Operation.PUT, action, scopes);
+        return KvCommands.command(Operation.PUT, DROP, Integer.toString(scope));
     }
 
     @Override
