@@ -395,7 +395,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>-Xmx1g -Djqwik.database=</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djqwik.database=</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>

@@ -95,8 +95,18 @@
       <artifactId>asm-tree</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.javassist</groupId>
+      <artifactId>javassist</artifactId>
+      <version>3.30.2-GA</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -212,6 +222,19 @@
                   <commandlineArgs>-cp grader/target/grader.jar io.multiraft.grader.launcher.GraderBuild grader/target/grader.jar</commandlineArgs>
                 </configuration>
               </execution>
+              <execution>
+                <!-- The archive of classes for the processes that tests start. -->
+                <id>class-archive</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <workingDirectory>${project.build.directory}</workingDirectory>
+                  <commandlineArgs>-Xshare:dump -Xlog:disable -XX:SharedClassListFile=classes.txt -XX:SharedArchiveFile=classes.jsa -cp "${project.build.directory}/grader.jar"</commandlineArgs>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
@@ -238,11 +261,30 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- These tests start processes, so they run after the jar is packaged. -->
+              <excludes>
+                <exclude>**/cli/*Test.java</exclude>
+                <exclude>**/run/*Test.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <version>3.5.6</version>
             <configuration>
-              <argLine>-Djqwik.database=</argLine>
+              <includes>
+                <include>**/cli/*Test.java</include>
+                <include>**/run/*Test.java</include>
+                <include>**/*IT.java</include>
+              </includes>
+              <argLine>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <trimStackTrace>false</trimStackTrace>
               <systemPropertyVariables>
+                <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
+                <lab.target>${project.build.directory}</lab.target>
                 <lab.package>${project.basedir}/../target/multi-raft-labs-${project.version}.zip</lab.package>
               </systemPropertyVariables>
             </configuration>

@@ -10,21 +10,22 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.multiraft.grader.docs.GraderSources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Dependencies between packages follow the table of modules in docs/README.md and have no cycles. */
+/** The rules for dependencies between packages that the Maven modules do not enforce. */
 class ArchitectureTest {
     private static final JavaClasses EVERYTHING = importEverything();
 
     private static JavaClasses importEverything() {
-        Path root =
-                Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
-        List<Path> folders = Stream.of(
-                        "lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv", "solutions", "grader")
-                .map(module -> root.resolve(module).resolve("target/classes"))
+        List<Path> folders = Stream.concat(
+                        Stream.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv", "solutions")
+                                .map(GraderSources.HOME::resolve),
+                        GraderSources.modules().stream())
+                .map(module -> module.resolve("target/classes"))
                 .toList();
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -115,6 +116,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.multiraft.grader.sim..",
+                        "io.multiraft.grader.text..",
                         "io.multiraft.node..",
                         "io.multiraft.storage..",
                         "java..",

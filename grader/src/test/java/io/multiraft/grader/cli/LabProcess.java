@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.launcher.JavaCommand;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,7 +41,7 @@ final class LabProcess implements AutoCloseable {
     /** Like {@link #start(String...)}, with options for Java, and with the words of a {@code wrapper} before it. */
     static LabProcess start(List<String> wrapper, List<String> javaOptions, List<String> arguments) throws IOException {
         List<String> command = command();
-        command.addAll(1, javaOptions);
+        command.addAll(command.indexOf("-cp"), javaOptions);
         command.addAll(0, wrapper);
         command.addAll(arguments);
         return new LabProcess(new ProcessBuilder(command).start());
@@ -49,23 +49,13 @@ final class LabProcess implements AutoCloseable {
 
     /** The {@code java} command line that tests use instead of the launcher {@code ./lab}. */
     static List<String> command() {
-        String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.contains("slf4j")) // only tests have it, and it prints warnings
-                .collect(Collectors.joining(File.pathSeparator));
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        if (Runtime.version().feature() >= 24) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
-        command.addAll(List.of(
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-Dlab.home=" + System.getProperty("lab.home", ".."),
-                "-cp",
-                classPath,
-                "io.multiraft.grader.cli.Lab"));
+        List<String> command = JavaCommand.of(
+                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dlab.home=" + System.getProperty("lab.home", "..")),
+                Lab.class.getName());
+        // only tests have SLF4J, and it prints warnings
+        command.replaceAll(word -> Arrays.stream(word.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.contains("slf4j"))
+                .collect(Collectors.joining(File.pathSeparator)));
         return command;
     }
 

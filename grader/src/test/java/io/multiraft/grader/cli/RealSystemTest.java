@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.LocalCluster;
-import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
@@ -296,7 +296,7 @@ class RealSystemTest {
 
     private BlockingKvClient session(List<Address> servers) {
         KvClientFactory client = new Implementations(new LayerCompiler(LabHome.path())
-                        .compile(ImplementationChoice.all("reference"), ProcessLayers.KV_CLIENT))
+                        .compile(ImplementationChoice.all("reference"), List.of(Layer.KV_CLIENT)))
                 .kvClient();
         BlockingKvClient session = BlockingKvClient.open(
                 client.create(servers, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2))),

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
@@ -62,7 +62,7 @@ class SyncCallsTest {
             processes.add(start(id, servers));
         }
         Implementations code = new Implementations(new LayerCompiler(LabHome.path())
-                .compile(ImplementationChoice.all("reference"), ProcessLayers.KV_CLIENT));
+                .compile(ImplementationChoice.all("reference"), List.of(Layer.KV_CLIENT)));
         try (BlockingKvClient session = BlockingKvClient.open(
                 code.kvClient().create(servers, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(3))),
                 Duration.ofMinutes(3))) {

@@ -12,6 +12,7 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiMethod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,11 +78,19 @@ class PublicApiTest {
                 add(changes, name, type.getSuperclass());
                 type.getInterfaces().forEach(each -> add(changes, name + " " + each.getFullyQualifiedName(), each));
                 type.getConstructors().forEach(each -> add(changes, name + " constructor", each));
-                type.getMethods().forEach(each -> add(changes, name + "." + each.getName(), each));
+                type.getMethods().stream()
+                        .filter(each -> !isNewElementWithDefault(each))
+                        .forEach(each -> add(changes, name + "." + each.getName(), each));
                 type.getFields().forEach(each -> add(changes, name + "." + each.getName(), each));
             }
         }
         return changes;
+    }
+
+    /** japicmp takes such an element of an annotation for an abstract method. */
+    private static boolean isNewElementWithDefault(JApiMethod method) {
+        return method.getOldMethod().isEmpty()
+                && method.getNewMethod().orElseThrow().getMethodInfo2().getAttribute("AnnotationDefault") != null;
     }
 
     private static void add(List<String> changes, String name, JApiCompatibility element) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.course.PointsFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;

@@ -48,13 +48,7 @@ public record Hint(String id, JsonNode table) {
                 && table.path("arguments").properties().stream()
                         .allMatch(argument -> hasArgument(
                                 finding, argument.getKey(), argument.getValue().asText()))
-                && (where().isEmpty() || where().stream().anyMatch(List.of(test, step.name(), step.lab())::contains))
-                && (!table.has("messageContains")
-                        || strings("messageContains").stream()
-                                .anyMatch(words -> finding.facts()
-                                        .toString()
-                                        .toLowerCase(java.util.Locale.ROOT)
-                                        .contains(words.toLowerCase(java.util.Locale.ROOT))));
+                && (where().isEmpty() || where().stream().anyMatch(List.of(test, step.name(), step.lab())::contains));
     }
 
     private static boolean hasArgument(Finding finding, String name, String value) {

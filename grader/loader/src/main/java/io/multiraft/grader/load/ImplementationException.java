@@ -2,10 +2,14 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.text.Text;
+import java.util.regex.Pattern;
 
 /** An implementation cannot be found, compiled or loaded. The message is printed to the user. */
 public final class ImplementationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+
+    /** Names of files can contain control characters. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{C}&&[^\n\t]]");
 
     /** Kinds of problems. */
     public enum Kind {
@@ -26,9 +30,9 @@ public final class ImplementationException extends RuntimeException {
 
     /** Creates an exception; users must be able to understand {@code text}. */
     public ImplementationException(Kind kind, Text text) {
-        super(text.toString().replaceAll("[\\p{C}&&[^\n\t]]", "?")); // names of files can contain control characters
+        super(CONTROL.matcher(text.toString()).replaceAll("?"));
         this.kind = kind;
-        this.text = text;
+        this.text = CONTROL.matcher(text.toString()).find() ? Text.verbatim(getMessage()) : text;
     }
 
     /** Creates an exception from the words of one that another process has thrown. */
@@ -38,7 +42,7 @@ public final class ImplementationException extends RuntimeException {
 
     /** The message as a value. Like the message, it has no control characters. */
     public Text text() {
-        return text.toString().equals(getMessage()) ? text : Text.verbatim(getMessage());
+        return text;
     }
 
     /** The kind of problem. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.classroom.FailureDiagrams;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.ResultFolder;
@@ -13,6 +12,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.run.Sandbox;
 import java.nio.file.Path;
 import java.util.Map;

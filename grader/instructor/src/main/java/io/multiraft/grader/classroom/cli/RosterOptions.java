@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.check.Quantity;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.HandIn;
+import io.multiraft.grader.publish.Quantity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.check;
+package io.multiraft.grader.publish;
 
 /** Formats numbers of things for messages: {@code 1 entry}, {@code 2 entries}. */
 public final class Quantity {

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.course;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.config.ConfigReplies;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.docs.GraderSources;
+import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Catalogue;
+import io.multiraft.grader.text.Text;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HintsTest {
+    private static final List<Hint> ALL = Hints.all().toList();
+    private static final Pattern METHOD = Pattern.compile("\\b[A-Z]\\w+\\.[a-z]\\w+\\b");
+
+    @Test
+    void aFindingWithoutKindAndRuleGetsAHintInEachStep() {
+        for (LabStep step : LabStep.ALL) {
+            assertThat(Hints.forStep(step.name()).question().toString()).endsWith("?");
+            for (Property property : Property.values()) {
+                Hint hint = Hints.forFinding(new Finding(property, Text.verbatim("it failed")), step.name(), "anyTest");
+                assertThat(hint.kinds()).as(hint.id()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void theKindChoosesTheHintAndTheWordsDoNot() {
+        Text facts = Text.of("run.too-slow", 1, 1);
+        assertThat(Hints.forFinding(new Finding(Property.CRASH, facts), "1A", "anyTest"))
+                .isNotEqualTo(Hints.forFinding(
+                        new Finding(Property.CRASH, Text.verbatim(facts.toString())), "1A", "anyTest"));
+    }
+
+    @Test
+    void hintsSelectOnlyByWhatExists() {
+        Set<String> rules = new HashSet<>();
+        Set<String> places = new HashSet<>();
+        LabStep.ALL.forEach(step -> rules.addAll(step.rules().keySet()));
+        new TestCatalogue().all().forEach(test -> places.addAll(List.of(test.lab(), test.step(), test.name())));
+        for (Hint hint : ALL) {
+            assertThat(hint.table().fieldNames())
+                    .toIterable()
+                    .as(hint.id())
+                    .isSubsetOf(
+                            "begins",
+                            "fallback",
+                            "property",
+                            "kinds",
+                            "rules",
+                            "arguments",
+                            "in",
+                            "cites",
+                            "section",
+                            "paper",
+                            "method");
+            assertThat(hint.kinds())
+                    .as(hint.id())
+                    .allMatch(kind -> Catalogue.find(kind).isPresent());
+            assertThat(hint.rules()).as(hint.id()).isSubsetOf(rules);
+            assertThat(hint.cites()).as(hint.id()).isSubsetOf(rules).hasSizeLessThanOrEqualTo(3);
+            assertThat(hint.where()).as(hint.id()).isSubsetOf(places);
+            hint.section()
+                    .ifPresent(section -> assertThat(GraderSources.HOME.resolve(section.replaceAll("#.*", "")))
+                            .exists());
+        }
+    }
+
+    @Test
+    void eachHintHasThreeLevelsAndTheCatalogueHasNoOthers() {
+        for (Hint hint : ALL) {
+            assertThat(hint.question().toString()).as(hint.id()).endsWith("?");
+            assertThat(hint.ruleWithReferences().toString()).as(hint.id()).endsWith(".");
+            assertThat(hint.check().toString()).as(hint.id()).endsWith(".");
+        }
+        assertThat(GraderSources.catalogue().keySet().stream().filter(key -> key.startsWith("hints")))
+                .hasSize(ALL.size() * Hint.LEVELS);
+    }
+
+    @Test
+    void allMethodsMentionedInHintsExist() {
+        ALL.stream()
+                .flatMap(hint -> Stream.of(
+                        hint.question(),
+                        Text.of(hint.id() + ".rule"),
+                        hint.method().orElse(""),
+                        hint.check()))
+                .flatMap(text -> METHOD.matcher(text.toString()).results())
+                .map(MatchResult::group)
+                .filter(method -> Stream.of(ConfigReplies.class.getMethods())
+                        .noneMatch(given -> method.equals("ConfigReplies." + given.getName())))
+                .distinct()
+                .forEach(method -> assertThat(SourceMethods.locate(GraderSources.HOME, method))
+                        .as(method)
+                        .isPresent());
+    }
+}

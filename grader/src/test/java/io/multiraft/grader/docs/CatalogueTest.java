@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.ConditionalExpressionTree;
+import com.sun.source.tree.ExpressionTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.NewClassTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreeScanner;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Catalogue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sentences for students are in the catalogue and nowhere else, and no code depends on their words. */
+class CatalogueTest {
+    /** Code whose output only instructors and maintainers read, and GraderBuild, which runs before there is a jar. */
+    private static final Pattern NOT_FOR_STUDENTS = Pattern.compile(".*/grader/("
+            + "(skeleton|live|bench|mutants|publish|classroom/(roster|similarity|download))/\\w+"
+            + "|classroom/(cli/|table/)?(?!SubmissionResult|SubmitCommand|LabGrade)\\w+"
+            + "|classroom/\\w+/(DownloadArchive|Submission|Classroom50Result)"
+            + "|cli/(Course\\w*|Live\\w*|MutantsCommand|RebasePatchesCommand|SkeletonCommand|Main)"
+            + "|launcher/GraderBuild)\\.java");
+
+    /** Where an IllegalArgumentException means that the author of a test has misused the kit. */
+    private static final Pattern TEST_KIT = Pattern.compile(".*/grader/(simulator|kit|text|lab\\d)/src/.*");
+
+    private static final Pattern BUG =
+            Pattern.compile("IllegalStateException|AssertionError|UnsupportedOperationException");
+    private static final Pattern WORDS = Pattern.compile("(?<![\\w:=.$-])[A-Za-z][a-z]+ [a-z]{2,}(?![\\w=(])");
+
+    /** The message of a reply is not ours: the code under test has written it. */
+    private static final Pattern EXAMINES_WORDS = Pattern.compile(
+            "(?s).*\\b((?<!reply\\.)getMessage\\(\\)|message\\(\\)|Text\\.format\\(.*\\)|(facts|text)(\\(\\))?\\.toString\\(\\))"
+                    + "\\.(contains|startsWith|endsWith|matches|indexOf|equals)");
+
+    private static final Map<String, Catalogue.Entry> CATALOGUE = GraderSources.catalogue();
+    private static Scanner grader;
+
+    private static final class Scanner extends TreeScanner<Void, Boolean> {
+        final List<String> sentences = new ArrayList<>();
+        final List<String> examinedWords = new ArrayList<>();
+        final List<String> wrongUses = new ArrayList<>();
+        final Set<String> strings = new HashSet<>();
+        private String file;
+
+        Scanner(List<Path> files) throws IOException {
+            JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+            try (StandardJavaFileManager manager = javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+                JavacTask task = (JavacTask) javac.getTask(
+                        null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
+                for (CompilationUnitTree unit : task.parse()) {
+                    file = unit.getSourceFile().toUri().getPath();
+                    scan(unit, NOT_FOR_STUDENTS.matcher(file).matches());
+                }
+            }
+        }
+
+        private String at(Object what) {
+            return file.replaceAll(".*/", "") + ": " + what;
+        }
+
+        @Override
+        public Void visitNewClass(NewClassTree creation, Boolean mayHaveWords) {
+            String type = creation.getIdentifier().toString();
+            return super.visitNewClass(
+                    creation,
+                    mayHaveWords
+                            || BUG.matcher(type).matches()
+                            || (type.equals("IllegalArgumentException")
+                                    && TEST_KIT.matcher(file).matches()));
+        }
+
+        @Override
+        public Void visitLiteral(LiteralTree literal, Boolean mayHaveWords) {
+            if (literal.getValue() instanceof String string) {
+                strings.add(string);
+                if (!mayHaveWords && WORDS.matcher(string).find()) {
+                    sentences.add(at('"' + string.strip().lines().findFirst().orElseThrow() + '"'));
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public Void visitMethodInvocation(MethodInvocationTree call, Boolean mayHaveWords) {
+            String method = call.getMethodSelect().toString();
+            if (method.equals("Text.of") || method.equals("Text.format")) {
+                literalsOf(call.getArguments().get(0))
+                        .filter(key ->
+                                !Catalogue.accepts(key, call.getArguments().size() - 1))
+                        .forEach(key -> wrongUses.add(at(key)));
+            } else if (method.endsWith(".has") && call.getArguments().size() == 1) {
+                literalsOf(call.getArguments().get(0))
+                        .filter(key -> key.contains(".") && Catalogue.find(key).isEmpty())
+                        .forEach(key -> wrongUses.add(at(key)));
+            } else if (EXAMINES_WORDS.matcher(method).matches()) {
+                examinedWords.add(at(call));
+            }
+            return super.visitMethodInvocation(call, mayHaveWords || method.equals("Pattern.compile"));
+        }
+
+        private static Stream<String> literalsOf(ExpressionTree key) {
+            if (key instanceof ConditionalExpressionTree choice) {
+                return Stream.concat(literalsOf(choice.getTrueExpression()), literalsOf(choice.getFalseExpression()));
+            }
+            return key instanceof LiteralTree literal ? Stream.of(String.valueOf(literal.getValue())) : Stream.empty();
+        }
+    }
+
+    @BeforeAll
+    static void scanTheGrader() throws IOException {
+        grader = new Scanner(GraderSources.files("java/(?!io/multiraft/grader/tests/(own|hidden)/).*\\.java"));
+    }
+
+    @Test
+    void noSentenceForStudentsIsALiteral() {
+        List<String> data = FileAccess.resource(CatalogueTest.class, "not-sentences.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        assertThat(new TreeSet<>(grader.sentences)).containsExactlyInAnyOrderElementsOf(data);
+    }
+
+    @Test
+    void noCodeExaminesTheWordsOfAMessage() {
+        assertThat(grader.examinedWords).isEmpty();
+    }
+
+    @Test
+    void eachMessageExistsAndGetsAValueForEachParameter() {
+        assertThat(grader.wrongUses).isEmpty();
+    }
+
+    @Test
+    void theseMistakesAreFound(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("Example.java");
+        FileAccess.write(file, """
+                class Example {
+                    Object run(Exception e) {
+                        return e.getMessage().contains("voted") ? e + " has voted" : Text.of("text.verbatim", 1, 2);
+                    }
+                }""");
+        Scanner example = new Scanner(List.of(file));
+        assertThat(List.of(example.sentences, example.examinedWords, example.wrongUses))
+                .allMatch(found -> found.size() == 1);
+    }
+
+    @Test
+    void eachMessageIsUsed() {
+        List<String> prefixes = grader.strings.stream()
+                .filter(string -> string.matches("[\\w-]+\\.([\\w.-]*[.-])?"))
+                .toList();
+        Set<String> titles = new HashSet<>();
+        LabStep.ALL.forEach(step -> titles.add(step.lab() + ".step." + step.name()));
+        new TestCatalogue().all().forEach(test -> titles.add(test.lab() + ".test." + test.name()));
+        assertThat(CATALOGUE.keySet().stream()
+                        .filter(key -> !key.startsWith("hints")) // see HintsTest
+                        .filter(key -> !grader.strings.contains(key)
+                                && !titles.contains(key)
+                                && prefixes.stream().noneMatch(key::startsWith)))
+                .isEmpty();
+    }
+
+    @Test
+    void eachMessageNamesOnlyItsParametersAndRulesThatExist() {
+        List<String> rules = LabStep.ALL.stream()
+                .flatMap(step -> step.rules().keySet().stream())
+                .toList();
+        CATALOGUE.forEach((key, entry) -> {
+            assertThat(Catalogue.find(key))
+                    .as("%s must be in the file of its area", key)
+                    .isPresent();
+            assertThat(entry.parameters()).as(key).doesNotHaveDuplicates();
+            assertThat(Catalogue.PLACEHOLDER.matcher(entry.pattern()).results().map(found -> found.group(1)))
+                    .as(key)
+                    .allMatch(entry.parameters()::contains);
+            assertThat(entry.rules()).as(key).isSubsetOf(rules);
+        });
+    }
+}
