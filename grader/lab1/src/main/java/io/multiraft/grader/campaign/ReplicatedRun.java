@@ -203,18 +203,6 @@ abstract class ReplicatedRun extends ScheduledRun {
                         "raft.faults-ended", String.format(Locale.ROOT, "%.3f", schedule.faultsEndMicros() / 1e6)));
     }
 
-    final String describeEndOfFaults() {
-        return endOfFaults().toString();
-    }
-
-    final void awaitWhileProgressing(String problem, BooleanSupplier condition) {
-        awaitWhileProgressing(Text.verbatim(problem), condition);
-    }
-
-    Violation stallViolation(String problem) {
-        return stallViolation(Text.verbatim(problem));
-    }
-
     /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */
     long progress() {
         return groups().stream().mapToLong(ReplicaGroup::progress).sum();

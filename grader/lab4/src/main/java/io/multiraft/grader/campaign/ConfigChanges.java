@@ -56,14 +56,17 @@ final class ConfigChanges {
         boolean immediately = random.chancePermille((int) schedule.workload(ShardRun.IMMEDIATE_CHANGE_PERMILLE));
         simulation.after(immediately ? 1_000 : random.nextLong(interval * 2), () -> {
             if (simulation.nowMicros() < schedule.faultsEndMicros()) {
-                execute(nextChange());
+                executeNextChange();
             }
         });
     }
 
-    private void execute(ConfigCommand command) {
+    private void executeNextChange() {
+        if (plannedChanges.isEmpty()) {
+            planChanges();
+        }
         isChangePending = true;
-        system.execute(command, result -> {
+        system.execute(plannedChanges.remove(), result -> {
             isChangePending = false;
             scheduleNextChange();
         });
@@ -111,13 +114,6 @@ final class ConfigChanges {
     private List<Long> absentGids() {
         List<Long> joined = joinedGids();
         return gids.stream().filter(gid -> !joined.contains(gid)).toList();
-    }
-
-    private ConfigCommand nextChange() {
-        if (plannedChanges.isEmpty()) {
-            planChanges();
-        }
-        return plannedChanges.remove();
     }
 
     private void planChanges() {

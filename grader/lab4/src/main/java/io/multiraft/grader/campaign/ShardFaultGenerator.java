@@ -112,13 +112,8 @@ final class ShardFaultGenerator {
                 .as((group, number) -> group + "-" + number);
     }
 
-    private static String allExcept(String target) {
-        return "!" + target;
-    }
-
     private static Arbitrary<List<Fault>> isolateLeaderFromAllNodes(List<Long> gids) {
-        return atRandomTime(
-                anyLeader(gids).map(target -> Effect.Cut.twoWay(List.of(target), List.of(allExcept(target)))));
+        return atRandomTime(anyLeader(gids).map(target -> Effect.Cut.twoWay(List.of(target), List.of("!" + target))));
     }
 
     /** Cuts the links between a leader and its followers. Clients and other groups can still reach the leader. */

@@ -9,35 +9,27 @@ import java.util.List;
 /** The faults and workload that the random schedules of each step of lab 4 may contain. */
 public enum ShardProfile {
     /** 4A: the configuration is created first, and never changes. */
-    FIXED_CONFIG(false, false),
+    FIXED_CONFIG,
     /** 4B: buckets move between groups. */
-    MIGRATION(true, false),
+    MIGRATION,
     /** 4D: buckets move between groups, and the previous owners must delete their copies. */
-    GARBAGE_COLLECTION(true, true);
-
-    private final boolean hasMigrations;
-    private final boolean hasGarbageCollection;
-
-    ShardProfile(boolean hasMigrations, boolean hasGarbageCollection) {
-        this.hasMigrations = hasMigrations;
-        this.hasGarbageCollection = hasGarbageCollection;
-    }
+    GARBAGE_COLLECTION;
 
     boolean hasMigrations() {
-        return hasMigrations;
+        return this != FIXED_CONFIG;
     }
 
     boolean hasGarbageCollection() {
-        return hasGarbageCollection;
+        return this == GARBAGE_COLLECTION;
     }
 
     /** RPCs whose messages may be delayed or duplicated. One that is in the list twice is chosen twice as often. */
     List<String> methods() {
         List<String> methods = new ArrayList<>(List.of("DoCommand", "DoCommand"));
-        if (hasMigrations) {
+        if (hasMigrations()) {
             methods.addAll(List.of("Pull", "Push", "Pull", "Push"));
         }
-        if (hasGarbageCollection) {
+        if (hasGarbageCollection()) {
             methods.addAll(List.of("Delete", "Delete"));
         }
         return methods;
@@ -49,7 +41,7 @@ public enum ShardProfile {
                 RaftTriggerEvents.LEADER_ELECTED,
                 RaftTriggerEvents.LEADER_APPENDED,
                 RaftTriggerEvents.APPLIED_FIRST));
-        if (hasMigrations) {
+        if (hasMigrations()) {
             events.addAll(ShardTriggerEvents.ALL);
         }
         return events;

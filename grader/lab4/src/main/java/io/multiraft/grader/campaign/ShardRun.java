@@ -6,7 +6,6 @@ import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
@@ -64,10 +63,8 @@ public final class ShardRun extends StoreRun {
      */
     private static final long GARBAGE_TIMEOUT_MICROS = 30_000_000;
 
-    private static final int CONFIG_SERVERS = 3;
-
     private final SimulatedShardSystem system;
-    private final GarbageChecker garbageChecker;
+
     private final ConfigChanges changes;
     private long handoversDuringFaults;
 
@@ -75,12 +72,10 @@ public final class ShardRun extends StoreRun {
     public ShardRun(Schedule schedule, Implementations implementations) {
         super(schedule, KEYS);
         List<Long> gids = gids((int) schedule.workload(GROUPS), schedule.workload(GID_BASE));
-        SimulatedShardSystem.Topology topology = new SimulatedShardSystem.Topology(
-                CONFIG_SERVERS, gids, schedule.nodes(), (int) schedule.workload(BUCKETS));
+        var topology = new SimulatedShardSystem.Topology(gids, schedule.nodes(), (int) schedule.workload(BUCKETS));
         ShardOptions options =
                 ShardOptions.DEFAULT.withService(serviceOptions()).withChunkBytes((int) schedule.workload(CHUNK_BYTES));
         this.system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        this.garbageChecker = system.newGarbageChecker();
         this.changes = new ConfigChanges(schedule, system);
     }
 
@@ -118,7 +113,7 @@ public final class ShardRun extends StoreRun {
 
     @Override
     void beforeTokenIsWritten(String token, ByteString key) {
-        garbageChecker.addToken(token, key);
+        system.garbageChecker().addToken(token, key);
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------
@@ -174,7 +169,7 @@ public final class ShardRun extends StoreRun {
     @Override
     void checkStorage() {
         if (schedule.workload(CHECK_GARBAGE) != 0) {
-            awaitDeletion(() -> findGarbage().or(system.handoverOracle()::findMissingDelete));
+            awaitDeletion(() -> system.garbageChecker().findGarbage().or(system.handoverOracle()::findMissingDelete));
             checkThatStorageShrinks();
         }
     }
@@ -213,14 +208,6 @@ public final class ShardRun extends StoreRun {
             }
             simulation.runUntil(simulation.nowMicros() + 5 * POLL_INTERVAL_MICROS);
         }
-    }
-
-    private Optional<Text> findGarbage() {
-        return garbageChecker.findGarbage(
-                system.groups().keySet(),
-                gid -> system.groups().get(gid).servers().stream()
-                        .map(simulation::node)
-                        .toList());
     }
 
     @Override

@@ -38,8 +38,7 @@ public final class ShardSchedules {
         int serversPerGroup = random.chancePermille(150) ? 1 : 3;
         int groups = 2 + random.nextInt(2);
         // some gids exceed the range of int, or of the cache of boxed numbers
-        long[] bases = {0, 0, 0, 200, 5_000_000_000L};
-        long base = bases[random.nextInt(bases.length)];
+        long base = oneOf(random, 0, 0, 0, 200, 5_000_000_000L);
         List<Long> gids = ShardRun.gids(groups, base);
         List<Fault> faults = faultGenerator.randomFaults(gids, serversPerGroup, random);
         Map<String, Long> parameters = randomParameters(random);
@@ -59,24 +58,22 @@ public final class ShardSchedules {
         Map<String, Long> parameters = new LinkedHashMap<>();
         parameters.put(ScheduledRun.CLIENTS, 2L + random.nextInt(3));
         parameters.put(KvRun.GRADER_CLIENTS, (long) random.nextInt(3));
-        long[] thinkTimes = {30 * MS, 80 * MS, 200 * MS};
-        parameters.put(ScheduledRun.THINK_TIME, thinkTimes[random.nextInt(thinkTimes.length)]);
+        parameters.put(ScheduledRun.THINK_TIME, oneOf(random, 30 * MS, 80 * MS, 200 * MS));
         parameters.put(KvRun.READ_PERMILLE, random.chancePermille(300) ? 500L : 250L);
-        long[] compactionSizes = {600, 3_000, ScheduledRun.NO_COMPACTION};
-        parameters.put(ScheduledRun.COMPACT_BYTES, compactionSizes[random.nextInt(compactionSizes.length)]);
+        parameters.put(ScheduledRun.COMPACT_BYTES, oneOf(random, 600, 3_000, ScheduledRun.NO_COMPACTION));
         parameters.put(KvRun.VALUE_BYTES, random.chancePermille(700) ? 0L : 300L);
-        long[] buckets = {1, 3, 10, 10, 16};
-        parameters.put(ShardRun.BUCKETS, buckets[random.nextInt(buckets.length)]);
-        long[] chunkSizes = {1, 100, 600, 512 << 10};
-        parameters.put(ShardRun.CHUNK_BYTES, chunkSizes[random.nextInt(chunkSizes.length)]);
-        long[] changeIntervals = {150 * MS, 500 * MS, 1_500 * MS};
+        parameters.put(ShardRun.BUCKETS, oneOf(random, 1, 3, 10, 10, 16));
+        parameters.put(ShardRun.CHUNK_BYTES, oneOf(random, 1, 100, 600, 512 << 10));
         parameters.put(
-                ShardRun.CHANGE_INTERVAL,
-                profile.hasMigrations() ? changeIntervals[random.nextInt(changeIntervals.length)] : 0);
+                ShardRun.CHANGE_INTERVAL, profile.hasMigrations() ? oneOf(random, 150 * MS, 500 * MS, 1_500 * MS) : 0);
         parameters.put(ShardRun.IMMEDIATE_CHANGE_PERMILLE, random.chancePermille(500) ? 0L : 400L);
         parameters.put(ShardRun.CHECK_GARBAGE, profile.hasGarbageCollection() ? 1L : 0L);
         parameters.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         parameters.put(RaftRun.PAYLOAD_BYTES, random.chancePermille(300) ? 300L : 512L << 10);
         return parameters;
+    }
+
+    private static long oneOf(SimRandom random, long... values) {
+        return values[random.nextInt(values.length)];
     }
 }

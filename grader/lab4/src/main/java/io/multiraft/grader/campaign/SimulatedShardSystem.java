@@ -3,6 +3,7 @@ package io.multiraft.grader.campaign;
 
 import static io.multiraft.grader.check.Property.HANDOVER;
 import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Violation.require;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
@@ -49,6 +50,7 @@ import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A complete sharded store in one simulation, observed by oracles. It has the config servers {@code cfg1}, {@code
@@ -71,13 +74,13 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     /**
      * The number of servers, groups and buckets.
      *
-     * @param configServers number of config servers
      * @param gids the ids of all groups; a group is not in the configuration until a Join adds it
      * @param groupSize number of servers in each group
      * @param nBuckets number of buckets
      */
-    public record Topology(int configServers, List<Long> gids, int groupSize, int nBuckets) {}
+    public record Topology(List<Long> gids, int groupSize, int nBuckets) {}
 
+    private static final int CONFIG_SERVERS = 3;
     private static final Address ADMIN = new Address("admin");
 
     private final Simulation simulation;
@@ -89,10 +92,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final Map<Address, Long> gidByServer = new HashMap<>();
     private final KnownConfigs configs;
     private final TrackedKeys trackedKeys;
-    private final WrittenRecords writtenRecords;
     private final ServiceData serviceData = new ServiceData();
     private final BucketOracle bucketOracle;
     private final HandoverOracle handoverOracle;
+    private final GarbageChecker garbageChecker;
     private final ShardTriggerEvents triggerEvents;
     private final LastHandoverMessages lastHandoverMessages;
     private final LastConfigQueries lastConfigQueries;
@@ -108,8 +111,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         this.topology = topology;
         this.options = options;
         this.trackedKeys = new TrackedKeys(topology.nBuckets());
-        this.writtenRecords = new WrittenRecords(trackedKeys);
-        this.configServers = createGroup("config", "cfg", topology.configServers());
+        this.configServers = createGroup("config", "cfg", CONFIG_SERVERS);
         this.configs = new KnownConfigs(configServers.servers(), ADMIN);
         simulation.addObserver(configs);
         for (long gid : topology.gids()) {
@@ -128,6 +130,8 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(lastHandoverMessages);
         lastConfigQueries = new LastConfigQueries(simulation, configServers.servers());
         simulation.addObserver(lastConfigQueries);
+        garbageChecker =
+                new GarbageChecker(simulation, configs, lastHandoverMessages, trackedKeys, addresses(groups.keySet()));
         simulation.faults().defineSelector("groups", gidByServer::keySet);
         simulation.faults().defineSelector("leader", this::leaders);
     }
@@ -143,15 +147,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.faults().defineSelector(name, () -> servers);
         simulation
                 .faults()
-                .defineSelector(
-                        name + "-leader", () -> group.leader().map(List::of).orElse(List.of()));
+                .defineSelector(name + "-leader", () -> group.leader().stream().toList());
         simulation.faults().defineSelector(name + "-followers", group::followers);
         return group;
-    }
-
-    /** Creates a checker for the data that the servers of this system should have deleted. */
-    public GarbageChecker newGarbageChecker() {
-        return new GarbageChecker(simulation, configs, lastHandoverMessages, this::bucketOf);
     }
 
     private Collection<Address> leaders() {
@@ -162,33 +160,29 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     /** Boots the config servers and {@code admin}. */
     public void bootConfigServers() {
-        configServers
-                .servers()
-                .forEach(server -> simulation.addNode(
-                        server,
-                        ConfigHarness.serverFactory(
-                                implementations,
-                                configServers.servers(),
-                                ServiceOptions.DEFAULT,
-                                topology.nBuckets())));
-        admin = ClientNode.ofConfigServers(simulation, ADMIN, configServers.servers());
+        List<Address> servers = configServers.servers();
+        for (Address server : servers) {
+            simulation.addNode(
+                    server, ConfigHarness.serverFactory(implementations, servers, ServiceOptions.DEFAULT, nBuckets()));
+        }
+        admin = ClientNode.ofConfigServers(simulation, ADMIN, servers);
         statusClient = simulation.addScriptedPeer(new Address("status"));
     }
 
     /** Boots the servers of all groups. */
     public void bootGroups() {
-        groups.forEach((gid, group) -> group.servers()
-                .forEach(server -> simulation.addNode(
-                        server,
-                        ShardHarness.serverFactory(
-                                implementations,
-                                gid,
-                                group.servers(),
-                                configServers.servers(),
-                                options,
-                                trackedKeys,
-                                writtenRecords,
-                                serviceData))));
+        ShardHarness harness = new ShardHarness(
+                implementations,
+                configServers.servers(),
+                options,
+                trackedKeys,
+                new WrittenRecords(trackedKeys),
+                serviceData);
+        groups.forEach((gid, group) -> {
+            for (Address server : group.servers()) {
+                simulation.addNode(server, harness.serverFactory(gid, group.servers()));
+            }
+        });
     }
 
     /** Adds a client under test. */
@@ -294,6 +288,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return handoverOracle;
     }
 
+    /** The checker for the data that the servers should have deleted. */
+    public GarbageChecker garbageChecker() {
+        return garbageChecker;
+    }
+
     /** Number of bucket chunks that new owners have received. */
     public long chunksReceived() {
         return triggerEvents.chunksReceived();
@@ -327,14 +326,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         List<ConfigResult> results = new ArrayList<>();
         execute(command, results::add);
         simulation.runUntil(simulation.nowMicros() + 11_000_000, () -> !results.isEmpty());
-        if (results.isEmpty() || results.get(0) instanceof ConfigResult.GaveUp) {
-            throw new Violation(
-                    LIVENESS,
-                    results.isEmpty()
-                            ? Text.of("shard.config-timeout")
-                            : Text.of("shard.config-gave-up", results.get(0)));
-        }
-        return results.get(0);
+        require(!results.isEmpty(), LIVENESS, () -> Text.of("shard.config-timeout"));
+        ConfigResult result = results.get(0);
+        require(!(result instanceof ConfigResult.GaveUp), LIVENESS, () -> Text.of("shard.config-gave-up", result));
+        return result;
     }
 
     // ---- status of the groups -------------------------------------------------------------------------------------
@@ -343,12 +338,10 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     public void queryStatus() {
         statuses.clear();
         Map<Address, ScriptedPeer.Call> calls = new HashMap<>();
-        gidByServer
-                .keySet()
-                .forEach(server -> calls.put(
-                        server,
-                        statusClient.send(
-                                server, ShardKvServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
+        StatusRequest request = StatusRequest.getDefaultInstance();
+        for (Address server : gidByServer.keySet()) {
+            calls.put(server, statusClient.send(server, ShardKvServiceGrpc.getStatusMethod(), request));
+        }
         simulation.runUntil(simulation.nowMicros() + 30_000);
         calls.forEach(
                 (server, call) -> call.reply(StatusReply.parser()).ifPresent(reply -> statuses.put(server, reply)));
@@ -369,42 +362,34 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     public Optional<StatusReply> status(long gid) {
         return groups.get(gid).servers().stream()
                 .flatMap(server -> status(server).stream())
-                .max((left, right) -> Long.compare(rank(left), rank(right)));
+                .max(Comparator.comparingLong(status -> status.getConfigVersion() * 100_000 + countServed(status)));
     }
 
-    private static long rank(StatusReply status) {
-        return status.getConfigVersion() * 100_000
-                + status.getBucketsList().stream()
-                        .filter(bucket -> bucket.getStatus() == BucketStatus.SERVING)
-                        .count();
+    private static Stream<BucketState> bucketsIn(StatusReply status, BucketStatus wanted) {
+        return status.getBucketsList().stream().filter(bucket -> bucket.getStatus() == wanted);
     }
 
-    /** Whether a group serves {@code bucket}, according to its {@link #status}. */
-    public boolean isServed(long gid, int bucket) {
-        return status(gid).stream()
-                .flatMap(status -> status.getBucketsList().stream())
-                .anyMatch(each -> each.getBucket() == bucket && each.getStatus() == BucketStatus.SERVING);
+    private static long countServed(StatusReply status) {
+        return bucketsIn(status, BucketStatus.SERVING).count();
     }
 
     /** Whether each group of the latest configuration has adopted it, and serves all buckets that it owns in it. */
     public boolean isMigrationComplete() {
-        Optional<Config> latest = configs.latest();
-        if (latest.isEmpty()) {
-            return false;
-        }
-        return groups.keySet().stream()
-                .filter(gid -> latest.get().groups().containsKey(gid))
-                .allMatch(gid -> isMigrationComplete(gid, latest.get()));
+        return configs.latest()
+                .filter(latest -> groups.keySet().stream()
+                        .filter(gid -> latest.groups().containsKey(gid))
+                        .allMatch(gid -> isMigrationComplete(gid, latest)))
+                .isPresent();
     }
 
-    /**
-     * Whether a group has adopted {@code config} or a newer one, and serves all buckets that it owns in {@code config}.
-     */
-    public boolean isMigrationComplete(long gid, Config config) {
-        return status(gid).map(StatusReply::getConfigVersion).orElse(0L) >= config.version()
-                && IntStream.range(0, topology.nBuckets())
+    /** Whether a group has adopted {@code config} or a newer one, and serves all buckets that it owns in it. */
+    private boolean isMigrationComplete(long gid, Config config) {
+        StatusReply status = status(gid).orElse(StatusReply.getDefaultInstance());
+        return status.getConfigVersion() >= config.version()
+                && IntStream.range(0, nBuckets())
                         .filter(bucket -> config.buckets().get(bucket) == gid)
-                        .allMatch(bucket -> isServed(gid, bucket));
+                        .allMatch(bucket ->
+                                bucketsIn(status, BucketStatus.SERVING).anyMatch(each -> each.getBucket() == bucket));
     }
 
     /**
@@ -413,14 +398,13 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public long progress() {
         return chunksReceived()
-                + groups.keySet().stream()
-                        .mapToLong(gid -> status(gid)
-                                .map(status -> status.getConfigVersion()
-                                        + status.getBucketsList().stream()
-                                                .filter(bucket -> bucket.getStatus() == BucketStatus.SERVING)
-                                                .count())
-                                .orElse(0L))
+                + groupStatuses()
+                        .mapToLong(status -> status.getConfigVersion() + countServed(status))
                         .sum();
+    }
+
+    private Stream<StatusReply> groupStatuses() {
+        return groups.keySet().stream().flatMap(gid -> status(gid).stream());
     }
 
     /**
@@ -432,11 +416,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public Violation stallViolation(Text problem) {
         Text facts = Text.sentences(problem, describeGroups());
-        return groups.keySet().stream()
-                .flatMap(gid -> status(gid).stream())
-                .flatMap(status -> status.getBucketsList().stream()
-                        .filter(bucket ->
-                                bucket.getStatus() == BucketStatus.PULLING && isMissingAtPreviousOwner(bucket))
+        return groupStatuses()
+                .flatMap(status -> bucketsIn(status, BucketStatus.PULLING)
+                        .filter(this::isMissingAtPreviousOwner)
                         .map(bucket -> Text.of(
                                 "shard.copy-missing",
                                 status.getGid(),
@@ -496,8 +478,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      * previous owner, because the report cuts off long messages.
      */
     private Text describe(StatusReply status) {
-        Map<Long, List<BucketState>> byPreviousOwner = status.getBucketsList().stream()
-                .filter(bucket -> bucket.getStatus() == BucketStatus.PULLING)
+        Map<Long, List<BucketState>> byPreviousOwner = bucketsIn(status, BucketStatus.PULLING)
                 .collect(Collectors.groupingBy(BucketState::getFromGid, TreeMap::new, Collectors.toList()));
         long version = status.getConfigVersion();
         List<Text> clauses = new ArrayList<>();

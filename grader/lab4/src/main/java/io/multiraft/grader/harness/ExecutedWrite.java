@@ -6,7 +6,6 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A write that the store of a server has executed, with values before and after it.
@@ -31,11 +30,7 @@ public record ExecutedWrite(KvCommand command, Map<ByteString, StoredValue> befo
         /** The key does not exist. */
         public static final StoredValue ABSENT = new StoredValue(0, 0, ByteString.EMPTY);
 
-        static StoredValue of(Optional<ByteString> value) {
-            return value.map(StoredValue::of).orElse(ABSENT);
-        }
-
-        private static StoredValue of(ByteString value) {
+        static StoredValue of(ByteString value) {
             long word = value.size();
             for (int i = 0; i < value.size(); i++) {
                 word = word * 31 + value.byteAt(i);

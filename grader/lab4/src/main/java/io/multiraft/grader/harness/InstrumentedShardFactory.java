@@ -3,6 +3,7 @@ package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigClient;
+import io.multiraft.grader.harness.ExecutedWrite.StoredValue;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
@@ -72,7 +73,7 @@ final class InstrumentedShardFactory implements ShardFactory {
      * log only, so all servers must agree.
      */
     void afterChange(long index) {
-        if (index % REPORT_INTERVAL != 0 || !member.isStarted) {
+        if (index % REPORT_INTERVAL != 0 || member.service == null) {
             return;
         }
         StatusReply status = member.status(StatusRequest.getDefaultInstance());
@@ -103,7 +104,7 @@ final class InstrumentedShardFactory implements ShardFactory {
             if (command.getOperation() == Operation.GET) {
                 return super.execute(command, state);
             }
-            Map<ByteString, ExecutedWrite.StoredValue> before = new LinkedHashMap<>();
+            Map<ByteString, StoredValue> before = new LinkedHashMap<>();
             keys.inSameBucket(command.getKey()).forEach(key -> before.put(key, storedValue(key, state)));
             keyBeingWritten =
                     command.getOperation() == Operation.DELETE ? Optional.empty() : Optional.of(command.getKey());
@@ -114,17 +115,16 @@ final class InstrumentedShardFactory implements ShardFactory {
             return result;
         }
 
-        private ExecutedWrite.StoredValue storedValue(ByteString key, StateReader state) {
+        private StoredValue storedValue(ByteString key, StateReader state) {
             KvReply reply = get(key, state);
-            return ExecutedWrite.StoredValue.of(
-                    reply.getError() == ErrorCode.OK ? Optional.of(reply.getValue()) : Optional.empty());
+            return reply.getError() == ErrorCode.OK ? StoredValue.of(reply.getValue()) : StoredValue.ABSENT;
         }
     }
 
     /** Wraps the shard server under test, and records whether it was started and what its store writes. */
     private final class MemberWrapper implements ShardMember {
         private final ShardMember delegate;
-        private boolean isStarted;
+        /** Null until the server has started. */
         private ReplicatedService service;
 
         MemberWrapper(ShardMember delegate) {
@@ -142,7 +142,6 @@ final class InstrumentedShardFactory implements ShardFactory {
         public void start(NodeContext context, ReplicatedService service, ConfigClient config) {
             delegate.start(context, service, config);
             this.service = service;
-            isStarted = true;
         }
 
         @Override

@@ -9,13 +9,23 @@ import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.ShardServer;
 import java.util.List;
 
-/** Creates servers of the sharded store from the implementations under test. */
-public final class ShardHarness {
+/**
+ * Creates servers of the sharded store from the implementations under test.
+ *
+ * @param keys the keys whose values are reported with each write
+ * @param records collects the records that the writes of clients put into the state
+ * @param data observes where the servers store their data
+ */
+public record ShardHarness(
+        Implementations implementations,
+        List<Address> configServers,
+        ShardOptions options,
+        TrackedKeys keys,
+        WrittenRecords records,
+        ServiceData data) {
 
     /** Name of the report that says that the store has executed a write; {@code detail} is an {@link ExecutedWrite}. */
     public static final String EXECUTED = "executed";
-
-    private ShardHarness() {}
 
     /** What the reason of a client's {@code GaveUp} must contain (rule 4A 16). It is the same in every language. */
     public static String noGroupReason(int bucket) {
@@ -27,19 +37,8 @@ public final class ShardHarness {
      * reports {@link KvHarness#STATE}, a hash over its configuration version and the buckets that it serves.
      *
      * @param members addresses of the group
-     * @param keys the keys whose values are reported with each write
-     * @param records collects the records that the writes of clients put into the state
-     * @param data observes where the server stores its data
      */
-    public static NodeRuntime.NodeFactory serverFactory(
-            Implementations implementations,
-            long gid,
-            List<Address> members,
-            List<Address> configServers,
-            ShardOptions options,
-            TrackedKeys keys,
-            WrittenRecords records,
-            ServiceData data) {
+    public NodeRuntime.NodeFactory serverFactory(long gid, List<Address> members) {
         return report -> {
             InstrumentedShardFactory shard =
                     new InstrumentedShardFactory(implementations.shard(), report, keys, records);

@@ -2,6 +2,7 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.ExecutedWrite.StoredValue;
 import io.multiraft.service.StateReader;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
@@ -42,7 +43,7 @@ public final class WrittenRecords {
         Versions versions = byStateKey.computeIfAbsent(stateKey, key -> new Versions());
         versions.buckets.add(keys.bucketOf(clientKey));
         if (!value.isEmpty()) {
-            versions.clientKeyByValueHash.put(hash(value), clientKey);
+            versions.clientKeyByValueHash.put(StoredValue.of(value).hash(), clientKey);
         }
     }
 
@@ -58,7 +59,8 @@ public final class WrittenRecords {
                 StoredRecord record = records.next();
                 Optional.ofNullable(byStateKey.get(record.key()))
                         .filter(versions -> versions.buckets.size() == 1)
-                        .map(versions -> versions.clientKeyByValueHash.get(hash(record.value())))
+                        .map(versions -> versions.clientKeyByValueHash.get(
+                                StoredValue.of(record.value()).hash()))
                         .ifPresent(key -> result.add(Keys.ofLong(key.size()).concat(key)));
             }
         }
@@ -75,9 +77,5 @@ public final class WrittenRecords {
             clientKeys.add(result.substring(start, offset));
         }
         return clientKeys;
-    }
-
-    private static long hash(ByteString value) {
-        return ExecutedWrite.StoredValue.of(Optional.of(value)).hash();
     }
 }

@@ -75,7 +75,7 @@ final class GroupUnderTest {
                             new StoreProbe(implementations.kvStore().create(limits), keysOfSameBucket, readKeys),
                     (gid, kvStore, shardOptions) ->
                             member = implementations.shard().create(gid, kvStore, shardOptions));
-            return new ShardServer(layers, GID, addresses(), configServers, options);
+            return new ShardServer(layers, GID, addresses(), List.of(ScriptedConfigServer.ADDRESS), options);
         }
 
         Address address() {
@@ -129,7 +129,6 @@ final class GroupUnderTest {
     private final Simulation simulation;
     private final Implementations implementations;
     private final ShardOptions options;
-    private final List<Address> configServers;
     private final boolean readsUseLog;
     private final Function<String, Collection<String>> keysOfSameBucket;
     private final ScriptedLog log = new ScriptedLog(this::replicateSoon);
@@ -146,19 +145,19 @@ final class GroupUnderTest {
             Simulation simulation,
             Implementations implementations,
             ShardOptions options,
-            List<Address> configServers,
             boolean readsUseLog,
             Function<String, Collection<String>> keysOfSameBucket) {
         this.simulation = simulation;
         this.implementations = implementations;
         this.options = options;
-        this.configServers = configServers;
         this.readsUseLog = readsUseLog;
         this.keysOfSameBucket = keysOfSameBucket;
     }
 
+    /** Starts the servers; the first one becomes the leader. */
     void boot() {
         servers.forEach(server -> simulation.addNode(server.address, report -> server.create()));
+        changeLeader(servers.get(0), 0, true);
     }
 
     List<Address> addresses() {

@@ -154,24 +154,16 @@ public final class LostBucketScenario {
 
     private GroupUnderTest boot(Simulation world, List<Config> history) {
         new ScriptedConfigServer(world, history);
-        GroupUnderTest group = new GroupUnderTest(
-                world,
-                implementations,
-                ShardOptions.DEFAULT,
-                List.of(ScriptedConfigServer.ADDRESS),
-                false,
-                key -> List.of(KEY));
+        GroupUnderTest group =
+                new GroupUnderTest(world, implementations, ShardOptions.DEFAULT, false, key -> List.of(KEY));
+
         group.boot();
-        group.changeLeader(group.servers().get(0), 0, true);
         long latest = history.size() - 1L;
         Server leader = group.leader();
+        StatusRequest request = StatusRequest.getDefaultInstance();
         boolean adopted = await(
                 world,
-                () -> leader.member() != null
-                        && leader.member()
-                                        .status(StatusRequest.getDefaultInstance())
-                                        .getConfigVersion()
-                                == latest);
+                () -> leader.member() != null && leader.member().status(request).getConfigVersion() == latest);
         require(
                 adopted,
                 LIVENESS,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.config.Config;
@@ -10,7 +12,6 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.KeyValue;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
@@ -32,17 +33,12 @@ import java.util.TreeMap;
 final class NeighbourGroup {
 
     /** The part of a bucket that has arrived. */
-    static final class PartialBucket {
+    private static final class PartialBucket {
         private final SortedMap<String, String> records = new TreeMap<>();
         private final SortedMap<Long, Long> sessions = new TreeMap<>();
         private ByteString cursor = ByteString.EMPTY;
-
-        ByteString cursor() {
-            return cursor;
-        }
     }
 
-    private final long gid;
     private final List<ScriptedPeer> servers;
 
     /** Requests of the group under test that are not lost and have no reply yet, oldest first. */
@@ -52,24 +48,20 @@ final class NeighbourGroup {
     private GroupModel state;
 
     NeighbourGroup(long gid, List<ScriptedPeer> servers) {
-        this.gid = gid;
         this.servers = servers;
         this.state = GroupModel.initial(gid);
     }
 
     long gid() {
-        return gid;
+        return state.gid();
     }
 
-    List<ScriptedPeer> servers() {
-        return servers;
+    List<Address> addresses() {
+        return servers.stream().map(ScriptedPeer::address).toList();
     }
 
     ScriptedPeer server(Address address) {
-        return servers.stream()
-                .filter(server -> server.address().equals(address))
-                .findFirst()
-                .orElseThrow();
+        return servers.get(addresses().indexOf(address));
     }
 
     List<Message> requests() {
@@ -84,18 +76,21 @@ final class NeighbourGroup {
         state = next;
     }
 
-    /** Adopts the next configuration if possible; returns whether it did. */
-    boolean adoptNext(List<Config> history) {
-        boolean possible =
-                state.version() + 1 < history.size() && ShardSpecification.mayAdopt(state, state.version() + 1);
-        if (possible) {
+    /** Adopts up to {@code maxVersions} configurations, and receives the buckets that {@code neighbours} have for it. */
+    void advance(List<Config> history, int maxVersions, List<NeighbourGroup> neighbours) {
+        for (int i = 0; i < maxVersions && mayAdoptNext(history); i++) {
             state = ShardSpecification.adopt(state, history);
+            neighbours.forEach(this::pullFrom);
         }
-        return possible;
+        neighbours.forEach(this::pullFrom);
+    }
+
+    private boolean mayAdoptNext(List<Config> history) {
+        return state.version() + 1 < history.size() && ShardSpecification.mayAdopt(state, state.version() + 1);
     }
 
     /** Receives all buckets that {@code other} can hand over, and lets {@code other} delete its frozen copies. */
-    void pullFrom(NeighbourGroup other) {
+    private void pullFrom(NeighbourGroup other) {
         for (Handover handover : List.copyOf(state.awaitedHandovers().values())) {
             if (ShardSpecification.replyToPull(other.state, handover) == TransferError.OK) {
                 state = ShardSpecification.install(
@@ -120,7 +115,7 @@ final class NeighbourGroup {
     MessageLite handle(Message request, int maxItems) {
         return switch (request.methodName()) {
             case "Pull" -> pull(request.parse(PullRequest.parser()), maxItems);
-            case "Delete" -> delete(request.parse(DeleteRequest.parser()));
+            case "Delete" -> delete(handoverOf(request));
             default -> PushReply.newBuilder().setError(TransferError.REFUSED).build();
         };
     }
@@ -141,8 +136,7 @@ final class NeighbourGroup {
         return reply.build();
     }
 
-    private DeleteReply delete(DeleteRequest request) {
-        Handover handover = new Handover(request.getBucket(), request.getVersion());
+    private DeleteReply delete(Handover handover) {
         TransferError error = ShardSpecification.replyToDelete(state, handover);
         if (error == TransferError.OK) {
             state = ShardSpecification.delete(state, handover);
@@ -178,25 +172,29 @@ final class NeighbourGroup {
 
     // ==== Requests to the group under test ===========================================================================
 
-    /** What has arrived of a bucket that this group is waiting for. */
-    PartialBucket partialBucket(Handover handover) {
+    /** The cursor of the next chunk of a bucket that this group is waiting for. */
+    ByteString nextCursor(Handover handover) {
+        return partialBucket(handover).cursor;
+    }
+
+    private PartialBucket partialBucket(Handover handover) {
         return partialBuckets.computeIfAbsent(handover, key -> new PartialBucket());
     }
 
     /** Installs a chunk if it is the next one. Returns the whole bucket after the last chunk. */
     Optional<BucketData> receive(Chunk chunk) {
-        Handover handover = new Handover(chunk.getBucket(), chunk.getVersion());
+        Handover handover = handoverOf(chunk);
         PartialBucket partial = partialBucket(handover);
         if (!state.awaitedHandovers().containsValue(handover) || !partial.cursor.equals(chunk.getCursor())) {
             return Optional.empty();
         }
-        chunk.getRecordsList()
-                .forEach(each ->
-                        partial.records.put(BucketData.textOf(each.getKey()), BucketData.textOf(each.getValue())));
-        chunk.getSessionsList()
-                .forEach(each -> partial.sessions.put(
-                        Keys.toLong(each.getKey(), 0),
-                        ScriptedState.Session.decode(each.getValue()).sequence()));
+        for (KeyValue record : chunk.getRecordsList()) {
+            partial.records.put(BucketData.textOf(record.getKey()), BucketData.textOf(record.getValue()));
+        }
+        for (KeyValue session : chunk.getSessionsList()) {
+            long sequence = ScriptedState.Session.decode(session.getValue()).sequence();
+            partial.sessions.put(Keys.toLong(session.getKey(), 0), sequence);
+        }
         partial.cursor = chunk.getNextCursor();
         if (!chunk.getDone()) {
             return Optional.empty();

@@ -9,6 +9,7 @@ import io.multiraft.grader.spec.ShardStep.Configure;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,22 +32,14 @@ record ScriptedAdministrator(
                 Stream.of(1L, 2L, 3L).filter(gid -> !joinedGids.contains(gid)).toList();
         if (joinedGids.isEmpty() || (step.change() == Change.JOIN && !others.isEmpty())) {
             long gid = step.group().from(others);
-            List<Long> joining = profile.hasMigration() ? List.of(gid) : others;
-            Map<Long, List<Address>> joined = new HashMap<>(last.groups());
-            joining.forEach(each -> joined.put(each, addresses.apply(each)));
-            addBalanced(
-                    joining.size() == 1
-                            ? Text.of("shard-spec.group-joins", joining.get(0))
-                            : Text.of("shard-spec.groups-join", Text.list(joining)),
-                    joined,
-                    last.buckets());
+            join(profile.hasMigration() ? List.of(gid) : others);
         } else if (step.change() == Change.ALL_LEAVE) {
-            addBalanced(Text.of("shard-spec.all-leave"), Map.of(), last.buckets());
+            addBalanced(Text.of("shard-spec.all-leave"), Map.of());
         } else if (step.change() == Change.LEAVE) {
             long gid = step.group().from(joinedGids);
             Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
             remaining.remove(gid);
-            addBalanced(Text.of("shard-spec.group-leaves", gid), remaining, last.buckets());
+            addBalanced(Text.of("shard-spec.group-leaves", gid), remaining);
         } else {
             int bucket = step.bucket().below(last.buckets().size());
             long gid = step.group().from(joinedGids);
@@ -63,22 +56,26 @@ record ScriptedAdministrator(
         return history.get(history.size() - 1);
     }
 
-    private void join(long gid) {
-        if (!latest().groups().containsKey(gid)) {
-            Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
-            groups.put(gid, addresses.apply(gid));
-            addBalanced(Text.of("shard-spec.group-joins", gid), groups, latest().buckets());
-        }
+    private void join(List<Long> gids) {
+        Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
+        gids.forEach(gid -> groups.put(gid, addresses.apply(gid)));
+        addBalanced(
+                gids.size() == 1
+                        ? Text.of("shard-spec.group-joins", gids.get(0))
+                        : Text.of("shard-spec.groups-join", Text.list(gids)),
+                groups);
     }
 
     /** All groups leave except {@code gid}, which joins first if necessary. */
     void keepOnly(long gid) {
-        join(gid);
-        addBalanced(Text.of("shard-spec.group-remains", gid), Map.of(gid, addresses.apply(gid)), latest().buckets());
+        if (!latest().groups().containsKey(gid)) {
+            join(List.of(gid));
+        }
+        addBalanced(Text.of("shard-spec.group-remains", gid), Map.of(gid, addresses.apply(gid)));
     }
 
-    private void addBalanced(Text change, Map<Long, List<Address>> groups, List<Long> owners) {
-        add(balance(owners, groups), groups, change);
+    private void addBalanced(Text change, Map<Long, List<Address>> groups) {
+        add(balance(latest().buckets(), groups), groups, change);
     }
 
     private void add(List<Long> owners, Map<Long, List<Address>> groups, Text change) {
@@ -94,23 +91,19 @@ record ScriptedAdministrator(
         if (groups.isEmpty()) {
             return balanced;
         }
-        Comparator<Long> bySize =
-                Comparator.<Long>comparingLong(gid -> count(balanced, gid)).thenComparing(Comparator.naturalOrder());
+        Comparator<Long> bySize = Comparator.<Long>comparingLong(gid -> Collections.frequency(balanced, gid))
+                .thenComparing(Comparator.naturalOrder());
         while (true) {
             long smallest = groups.keySet().stream().min(bySize).orElseThrow();
             long largest = groups.keySet().stream().max(bySize).orElseThrow();
             int unassigned = balanced.indexOf(Config.UNASSIGNED);
             if (unassigned >= 0) {
                 balanced.set(unassigned, smallest);
-            } else if (count(balanced, largest) - count(balanced, smallest) > 1) {
+            } else if (Collections.frequency(balanced, largest) - Collections.frequency(balanced, smallest) > 1) {
                 balanced.set(balanced.indexOf(largest), smallest);
             } else {
                 return balanced;
             }
         }
-    }
-
-    private static long count(List<Long> owners, long gid) {
-        return owners.stream().filter(owner -> owner == gid).count();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 
 import com.google.protobuf.ByteString;
@@ -22,6 +23,7 @@ import io.multiraft.grader.spec.ShardStep.ReplyToAll;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
@@ -107,8 +109,7 @@ final class ScriptedNeighbours implements Observer {
         if (!message.to().equals(ScriptedConfigServer.ADDRESS)) {
             checkRepeatedDelete(message);
             neighbours.stream()
-                    .filter(neighbour -> neighbour.servers().stream()
-                            .anyMatch(server -> server.address().equals(message.to())))
+                    .filter(neighbour -> neighbour.addresses().contains(message.to()))
                     .findFirst()
                     .orElseThrow(() -> new Violation(
                             Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())))
@@ -129,15 +130,10 @@ final class ScriptedNeighbours implements Observer {
     /** A neighbour adopts configurations, and receives buckets from the other neighbour. */
     void advance(NeighbourGroup neighbour, int maxVersions) {
         long before = neighbour.state().version();
-        for (int i = 0; i < maxVersions && neighbour.adoptNext(history); i++) {
-            neighbours.forEach(neighbour::pullFrom);
-        }
-        neighbours.forEach(neighbour::pullFrom);
-        if (neighbour.state().version() > before) {
-            test.record(Text.of(
-                    "shard-spec.neighbour-adopts",
-                    neighbour.gid(),
-                    neighbour.state().version()));
+        neighbour.advance(history, maxVersions, neighbours);
+        long version = neighbour.state().version();
+        if (version > before) {
+            test.record(Text.of("shard-spec.neighbour-adopts", neighbour.gid(), version));
         }
     }
 
@@ -151,14 +147,14 @@ final class ScriptedNeighbours implements Observer {
 
     void pull(NeighbourGroup neighbour, Server server) {
         neighbour.state().awaitedHandovers().values().stream()
-                .filter(handover -> isFromGroupUnderTest(handover))
+                .filter(this::isFromGroupUnderTest)
                 .findFirst()
                 .ifPresent(handover -> {
                     PullRequest request = PullRequest.newBuilder()
                             .setGid(neighbour.gid())
                             .setBucket(handover.bucket())
                             .setVersion(handover.version())
-                            .setCursor(neighbour.partialBucket(handover).cursor())
+                            .setCursor(neighbour.nextCursor(handover))
                             .build();
                     send(neighbour, server, request);
                     sentRequests.add(new SentRequest(neighbour, request));
@@ -214,23 +210,15 @@ final class ScriptedNeighbours implements Observer {
     }
 
     private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
-        ScriptedPeer sender = neighbour.servers().get(0);
+        ScriptedPeer sender = neighbour.server(neighbour.addresses().get(0));
+        long gid = neighbour.gid();
+        Address to = server.address();
         if (request instanceof PullRequest pull) {
-            test.record(Text.of(
-                    "shard-spec.neighbour-pulls",
-                    neighbour.gid(),
-                    pull.getBucket(),
-                    pull.getVersion(),
-                    server.address()));
-            sender.send(server.address(), ShardKvServiceGrpc.getPullMethod(), pull);
+            test.record(Text.of("shard-spec.neighbour-pulls", gid, pull.getBucket(), pull.getVersion(), to));
+            sender.send(to, ShardKvServiceGrpc.getPullMethod(), pull);
         } else if (request instanceof DeleteRequest delete) {
-            test.record(Text.of(
-                    "shard-spec.neighbour-deletes",
-                    neighbour.gid(),
-                    server.address(),
-                    delete.getBucket(),
-                    delete.getVersion()));
-            sender.send(server.address(), ShardKvServiceGrpc.getDeleteMethod(), delete);
+            test.record(Text.of("shard-spec.neighbour-deletes", gid, to, delete.getBucket(), delete.getVersion()));
+            sender.send(to, ShardKvServiceGrpc.getDeleteMethod(), delete);
         }
     }
 
@@ -240,8 +228,7 @@ final class ScriptedNeighbours implements Observer {
             TransferError error = message.parse(DeleteReply.parser()).getError();
             test.record(Text.of("shard-spec.replies", message.from(), error));
             if (error == TransferError.OK) {
-                DeleteRequest request = message.request().parse(DeleteRequest.parser());
-                neighbour.completeDeletion(new Handover(request.getBucket(), request.getVersion()));
+                neighbour.completeDeletion(handoverOf(message.request()));
             }
             return;
         }
@@ -255,14 +242,8 @@ final class ScriptedNeighbours implements Observer {
             test.removeRepetition(1);
         }
         if (reply.getError() == TransferError.OK) {
-            neighbour
-                    .receive(reply.getChunk())
-                    .ifPresent(bucket -> judge.transfers()
-                            .checkReceived(
-                                    new Handover(
-                                            reply.getChunk().getBucket(),
-                                            reply.getChunk().getVersion()),
-                                    bucket));
+            Chunk chunk = reply.getChunk();
+            neighbour.receive(chunk).ifPresent(bucket -> judge.transfers().checkReceived(handoverOf(chunk), bucket));
         }
     }
 
@@ -306,8 +287,7 @@ final class ScriptedNeighbours implements Observer {
 
     private void reply(NeighbourGroup neighbour, Message request, Answer answer, boolean isLate) {
         if (request.methodName().equals("Pull")) {
-            PullRequest pull = request.parse(PullRequest.parser());
-            Handover handover = new Handover(pull.getBucket(), pull.getVersion());
+            Handover handover = handoverOf(request);
             Optional.ofNullable(neighbour.state().copies().get(handover))
                     .ifPresent(data -> judge.transfers().learnBucket(handover, data));
         }

@@ -118,16 +118,14 @@ final class ScriptedReplica<C> implements ReplicatedService {
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
         application.stateReplaced(state);
-        services.handleTask(APPLY, (ignored, reply) -> {
-            applyNext();
-            reply.send(ByteString.EMPTY);
-        });
-        services.handleTask(LEARN_TERM, (ignored, reply) -> {
-            learnTerm();
-            reply.send(ByteString.EMPTY);
-        });
-        services.handleTask(INSTALL_SNAPSHOT, (ignored, reply) -> {
-            installSnapshot(snapshotSource.get());
+        handleTask(services, APPLY, this::applyNext);
+        handleTask(services, LEARN_TERM, this::learnTerm);
+        handleTask(services, INSTALL_SNAPSHOT, () -> installSnapshot(snapshotSource.get()));
+    }
+
+    private static void handleTask(Services services, String task, Runnable action) {
+        services.handleTask(task, (ignored, reply) -> {
+            action.run();
             reply.send(ByteString.EMPTY);
         });
     }

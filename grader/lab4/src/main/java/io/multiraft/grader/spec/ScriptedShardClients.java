@@ -29,8 +29,8 @@ final class ScriptedShardClients {
     /** A client. It has at most one command in progress. */
     private static final class Client {
         private final long id;
-        private long lastSequence;
-        private Optional<BucketCommand> last = Optional.empty();
+        /** Null before the first command. */
+        private BucketCommand last;
 
         Client(long id) {
             this.id = id;
@@ -92,10 +92,10 @@ final class ScriptedShardClients {
     }
 
     private BucketCommand newCommand(Client client, Operation operation, String key, String value) {
-        BucketCommand command = new BucketCommand(client.id, ++client.lastSequence, operation, key, value);
-        client.last = Optional.of(command);
-        judge.commands().learn(command);
-        return command;
+        long sequence = client.last == null ? 1 : client.last.sequence() + 1;
+        client.last = new BucketCommand(client.id, sequence, operation, key, value);
+        judge.commands().learn(client.last);
+        return client.last;
     }
 
     private void send(BucketCommand command, Server server) {
@@ -132,22 +132,19 @@ final class ScriptedShardClients {
      * execute the command.
      */
     void retry(Retry step) {
-        Optional<BucketCommand> last = step.client().from(clients).last;
-        if (last.filter(command -> command.operation() != Operation.GET).isEmpty()) {
+        BucketCommand last = step.client().from(clients).last;
+        if (last == null || last.operation() == Operation.GET) {
             return;
         }
         Optional<NeighbourGroup> owner = neighbours.stream()
-                .filter(neighbour -> neighbour
-                        .state()
-                        .servedBuckets()
-                        .containsKey(keys.bucketOf(last.get().key())))
+                .filter(neighbour -> ShardSpecification.serves(neighbour.state(), keys.bucketOf(last.key())))
                 .findFirst();
         if (owner.isPresent() && step.prefersNeighbour()) {
             test.record(Text.of(
-                    "shard-spec.client-repeats", last.get().text(), owner.get().gid()));
-            execute(owner.get(), last.get());
+                    "shard-spec.client-repeats", last.text(), owner.get().gid()));
+            execute(owner.get(), last);
         } else {
-            send(last.get(), receiver(step.server()));
+            send(last, receiver(step.server()));
             test.run(step.pauseMillis() * MILLI);
         }
     }
@@ -218,8 +215,6 @@ final class ScriptedShardClients {
     }
 
     private void sendAsExaminer(Operation operation, String key, String value) {
-        BucketCommand command = new BucketCommand(examiner.id, ++examiner.lastSequence, operation, key, value);
-        judge.commands().learn(command);
-        send(command, group.leader());
+        send(newCommand(examiner, operation, key, value), group.leader());
     }
 }

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -77,11 +78,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     private static List<Address> addresses(int first, int last) {
-        List<Address> addresses = new ArrayList<>();
-        for (int number = first; number <= last; number++) {
-            addresses.add(RaftHarness.address(number));
-        }
-        return addresses;
+        return IntStream.rangeClosed(first, last).mapToObj(RaftHarness::address).toList();
     }
 
     private Config latest() {
@@ -90,11 +87,15 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     private void assignAllBuckets() {
         List<Long> gids = List.copyOf(groups.keySet());
-        List<Long> owners = new ArrayList<>();
-        for (int bucket = 0; bucket < BUCKETS; bucket++) {
-            owners.add(new Pick(bucket).from(gids));
-        }
-        history.add(new Config(latest().version() + 1, owners, groups));
+        addVersion(IntStream.range(0, BUCKETS)
+                .mapToObj(bucket -> new Pick(bucket).from(gids))
+                .toList());
+    }
+
+    /** Adds a configuration of the current groups, and returns its version. */
+    private long addVersion(List<Long> owners) {
+        history.add(new Config(history.size(), owners, groups));
+        return latest().version();
     }
 
     // ---- what the client knows --------------------------------------------------------------------------------------
@@ -213,10 +214,10 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         }
         if (change instanceof ClientStep.ReplaceServers) {
             groups = groups.equals(GROUPS) ? withReplacementServers() : GROUPS;
-            history.add(new Config(latest().version() + 1, latest().buckets(), groups));
+            long version = addVersion(latest().buckets());
             return Optional.of(Text.of(
                     "shard-spec.servers-replaced",
-                    latest().version(),
+                    version,
                     LAST_GID,
                     groups.get(LAST_GID).get(0)));
         }
@@ -227,8 +228,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         long gid = move.owner().from(gids);
         List<Long> owners = new ArrayList<>(latest().buckets());
         owners.set(bucket, gid);
-        history.add(new Config(latest().version() + 1, owners, groups));
-        long version = latest().version();
+        long version = addVersion(owners);
         return Optional.of(
                 gid == Config.UNASSIGNED
                         ? Text.of("shard-spec.bucket-unassigned", version, bucket)

@@ -23,7 +23,6 @@ import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.service.ClientRequest;
-import io.multiraft.service.ExecutionResult;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -93,10 +92,6 @@ final class ShardCommandJudge {
         return command;
     }
 
-    private static boolean isWrongGroup(Optional<ExecutionResult> result) {
-        return result.isPresent() && decode(result.get().reply()).getError() == ErrorCode.WRONG_GROUP;
-    }
-
     private static KvReply decode(ByteString reply) {
         try {
             return KvReply.parseFrom(reply);
@@ -113,30 +108,19 @@ final class ShardCommandJudge {
                 ? transfers.checkServing(server, current, bucket)
                 : current;
         Operation operation = execution.command().getOperation();
+        long version = before.version();
+        long index = entry.index();
         require(
                 ShardSpecification.serves(before, bucket),
                 SINGLE_OWNER,
                 () -> before.awaitedHandovers().containsKey(bucket)
-                        ? Text.of(
-                                "shard-spec.executed-while-pulling",
-                                server,
-                                operation,
-                                key,
-                                bucket,
-                                entry.index(),
-                                before.version())
+                        ? Text.of("shard-spec.executed-while-pulling", server, operation, key, bucket, index, version)
                         : Text.of(
-                                "shard-spec.executed-without-owning",
-                                server,
-                                operation,
-                                key,
-                                bucket,
-                                entry.index(),
-                                before.version()));
+                                "shard-spec.executed-without-owning", server, operation, key, bucket, index, version));
         BucketData data = before.servedBuckets().get(bucket);
         require(
                 data.records().equals(execution.before()),
-                before.version() <= 1 ? LINEARIZABILITY : HANDOVER,
+                version <= 1 ? LINEARIZABILITY : HANDOVER,
                 () -> Text.of(
                         "shard-spec.wrong-content",
                         server,
@@ -145,58 +129,45 @@ final class ShardCommandJudge {
                         bucket,
                         BucketData.describe(data.records()),
                         BucketData.describe(execution.before()),
-                        before.version(),
+                        version,
                         !execution.before().keySet().containsAll(data.records().keySet())));
         Optional<ClientRequest> client = entry.client().filter(each -> each.sequence() != 0);
         if (client.isEmpty() || !execution.isRecorded()) {
             return before;
         }
         BucketCommand command = commandOf(client.get());
+        long lastSequence = data.lastSequence(command.clientId());
         require(
                 !ShardSpecification.isDuplicate(data, command),
                 EXACTLY_ONCE,
-                () -> Text.of(
-                        "shard-spec.duplicate-executed",
-                        server,
-                        command.text(),
-                        bucket,
-                        data.lastSequence(command.clientId())));
-        executedAt.putIfAbsent(command, entry.index());
+                () -> Text.of("shard-spec.duplicate-executed", server, command.text(), bucket, lastSequence));
+        executedAt.putIfAbsent(command, index);
         return ShardSpecification.execute(before, bucket, command);
     }
 
     /** Checks an entry with a client's command that the group has not executed. */
     void checkNotExecuted(Server server, Applied entry, GroupModel state) {
-        if (isWrongGroup(entry.result())) {
-            require(
-                    !entry.result().orElseThrow().isRecorded(),
-                    EXACTLY_ONCE,
-                    LIVENESS,
-                    () -> Text.of(
-                            "shard-spec.wrong-group-recorded",
-                            server,
-                            entry.client().orElseThrow().clientId(),
-                            entry.index()));
-        }
-        Optional<ClientRequest> client = entry.client().filter(each -> each.sequence() != 0);
-        if (client.isEmpty()) {
+        ClientRequest client = entry.client().orElseThrow();
+        entry.result()
+                .ifPresent(result -> require(
+                        decode(result.reply()).getError() != ErrorCode.WRONG_GROUP || !result.isRecorded(),
+                        EXACTLY_ONCE,
+                        LIVENESS,
+                        () -> Text.of("shard-spec.wrong-group-recorded", server, client.clientId(), entry.index())));
+        if (client.sequence() == 0) {
             return;
         }
-        BucketCommand command = commandOf(client.get());
+        BucketCommand command = commandOf(client);
         int bucket = bucketOf.applyAsInt(command.key());
-        if (!ShardSpecification.serves(state, bucket)
-                || ShardSpecification.isDuplicate(state.servedBuckets().get(bucket), command)) {
+        BucketData data = state.servedBuckets().get(bucket);
+        if (!ShardSpecification.serves(state, bucket) || ShardSpecification.isDuplicate(data, command)) {
             return;
         }
+        long lastSequence = data.lastSequence(command.clientId());
         require(
                 !entry.duplicate(),
                 EXACTLY_ONCE,
-                () -> Text.of(
-                        "shard-spec.taken-for-duplicate",
-                        server,
-                        command.text(),
-                        bucket,
-                        state.servedBuckets().get(bucket).lastSequence(command.clientId())));
+                () -> Text.of("shard-spec.taken-for-duplicate", server, command.text(), bucket, lastSequence));
         require(
                 mayRefuse(state),
                 AVAILABILITY,

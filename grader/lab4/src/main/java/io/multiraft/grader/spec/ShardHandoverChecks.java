@@ -106,10 +106,7 @@ record ShardHandoverChecks(
         for (int round = 0; !isSettled(); round++) {
             require(test.nowMicros() < end, LIVENESS, this::describeStall);
             for (NeighbourGroup neighbour : neighbours.groups()) {
-                while (neighbour.adoptNext(history)) {
-                    neighbours.groups().forEach(neighbour::pullFrom);
-                }
-                neighbours.groups().forEach(neighbour::pullFrom);
+                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
                 neighbours.replyToRequests(neighbour, Answer.chunksOf(1 + new Pick(round).below(3)));
                 neighbours.pull(neighbour, new Pick(round).from(group.servers()));
             }

@@ -180,11 +180,12 @@ final class ShardJudge implements Observer {
                             .setFirstBucket(nextBucket)
                             .build());
             version = page.getConfigVersion();
-            page.getBucketsList().forEach(bucket -> lastChanges.put(bucket.getBucket(), bucket.getVersion()));
-            page.getBucketsList().stream()
-                    .filter(bucket -> bucket.getStatus() == BucketStatus.SERVING)
-                    .map(BucketState::getBucket)
-                    .forEach(serving::add);
+            for (BucketState bucket : page.getBucketsList()) {
+                lastChanges.put(bucket.getBucket(), bucket.getVersion());
+                if (bucket.getStatus() == BucketStatus.SERVING) {
+                    serving.add(bucket.getBucket());
+                }
+            }
             nextBucket = page.getNextBucket();
         } while (nextBucket != 0);
         return new Status(version, serving, lastChanges);

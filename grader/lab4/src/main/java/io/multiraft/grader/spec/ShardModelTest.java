@@ -7,7 +7,6 @@ import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
@@ -60,7 +59,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 simulation,
                 implementations,
                 ShardOptions.DEFAULT.withChunkBytes(chunkBytes),
-                List.of(ScriptedConfigServer.ADDRESS),
                 random.nextBoolean(),
                 keys::keysOfSameBucket);
         this.judge = new ShardJudge(profile, group, history, keys::bucketOf);
@@ -79,9 +77,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private List<Address> addresses(long gid) {
         return gid == GroupUnderTest.GID
                 ? group.addresses()
-                : neighbours.get((int) gid - 2).servers().stream()
-                        .map(ScriptedPeer::address)
-                        .toList();
+                : neighbours.get((int) gid - 2).addresses();
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -107,7 +103,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         clients.addTo(simulation);
         scriptedNeighbours.addTo(simulation);
         group.boot();
-        group.changeLeader(group.servers().get(0), 0, true);
         run(MILLI);
         steps.forEach(this::execute);
         examine();

@@ -22,13 +22,14 @@ import io.multiraft.grader.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.spec.ShardStep.Wait;
 import io.multiraft.kv.rpc.Operation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /** Draws the steps of a {@link ShardModelTest}: single random steps, and sequences that lead to rare situations. */
 final class ShardStepGenerator {
-    /** The kinds of {@link ShardStep} that a profile can list. */
-    enum Kind {
+    /** The kinds of {@link ShardStep}. */
+    private enum Kind {
         CONFIGURE,
         COMMAND,
         RETRY,
@@ -87,6 +88,7 @@ final class ShardStepGenerator {
         if (!random.chancePermille(LATE_CONFIG_PERMILLE)) {
             draw(Kind.CONFIGURE, Kind.CONFIGURE, Kind.WAIT, Kind.COMMAND, Kind.COMMAND);
         }
+        List<Kind> kinds = singleKinds();
         int end = steps.size() + 3 + random.nextInt(MAX_STEPS);
         while (steps.size() < end) {
             if (profile.hasMigration()
@@ -99,7 +101,7 @@ final class ShardStepGenerator {
             } else if (profile.hasMigration() && random.chancePermille(MOVE_PERMILLE)) {
                 addMove();
             } else {
-                draw(profile.kinds().get(random.nextInt(profile.kinds().size())));
+                draw(kinds.get(random.nextInt(kinds.size())));
             }
         }
         if (profile.hasDeletion() && random.chancePermille(LAGGING_LEADER_PERMILLE)) {
@@ -112,16 +114,39 @@ final class ShardStepGenerator {
         return steps;
     }
 
+    /** The kinds of single steps in this profile. A kind that is listed several times is drawn more often. */
+    private List<Kind> singleKinds() {
+        List<Kind> kinds = new ArrayList<>();
+        if (!profile.hasMigration()) {
+            Collections.addAll(kinds, Kind.CONFIGURE, Kind.COMMAND, Kind.COMMAND);
+        }
+        Collections.addAll(kinds, Kind.COMMAND, Kind.COMMAND, Kind.RETRY, Kind.RETRY, Kind.WAIT);
+        Collections.addAll(kinds, Kind.CHANGE_LEADER, Kind.TOGGLE_COMMIT_DELAY, Kind.TOGGLE_LAG, Kind.RESTART);
+        if (profile.hasMigration()) {
+            kinds.addAll(Collections.nCopies(3, Kind.CONFIGURE));
+            kinds.addAll(Collections.nCopies(3, Kind.ADVANCE_NEIGHBOUR));
+            kinds.addAll(Collections.nCopies(2, Kind.REPLY));
+            kinds.addAll(Collections.nCopies(3, Kind.REPLY_TO_ALL));
+            kinds.add(Kind.DELIVER_LATE_REPLY);
+            kinds.addAll(Collections.nCopies(4, Kind.PULL));
+            Collections.addAll(kinds, Kind.REPEAT_REQUEST, Kind.WAIT);
+        }
+        if (profile.hasDeletion()) {
+            kinds.addAll(Collections.nCopies(3, Kind.DELETE));
+            Collections.addAll(kinds, Kind.REPEAT_REQUEST, Kind.ELECT_LAGGING_SERVER);
+        }
+        return kinds;
+    }
+
     /** Adds steps that usually move a bucket, or a part of it. Independent random steps would rarely do this. */
     private void addMove() {
         Pick laggingServer = drawPick();
         boolean lags = random.nextBoolean();
         if (lags) {
             draw(Kind.COMMAND, Kind.COMMAND);
-            steps.add(new ToggleLag(laggingServer, true));
+            add(new ToggleLag(laggingServer, true));
         }
-        steps.add(moveBucket(drawPick(), drawPick()));
-        steps.add(Wait.FOR_CONFIG_POLL);
+        add(moveBucket(drawPick(), drawPick()), Wait.FOR_CONFIG_POLL);
         draw(Kind.ADVANCE_NEIGHBOUR, Kind.ADVANCE_NEIGHBOUR);
         for (int i = random.nextInt(4); i > 0; i--) {
             draw(Kind.PULL, Kind.REPLY_TO_ALL);
@@ -130,8 +155,8 @@ final class ShardStepGenerator {
             draw(Kind.DELETE, Kind.DELETE);
         }
         if (lags && random.nextBoolean()) {
-            steps.add(new ToggleLag(laggingServer, true)); // receives a snapshot
-            steps.add(elect(laggingServer));
+            add(new ToggleLag(laggingServer, true)); // receives a snapshot
+            add(elect(laggingServer));
         }
     }
 
@@ -144,12 +169,10 @@ final class ShardStepGenerator {
         }
         for (int gid : new int[] {2, 1}) {
             drawCommands(2, bucket);
-            steps.add(moveTo(gid, bucket));
-            steps.add(Wait.FOR_CONFIG_POLL);
-            steps.add(advanceAndWrite(GROUP_2));
+            add(moveTo(gid, bucket), Wait.FOR_CONFIG_POLL);
+            add(advanceAndWrite(GROUP_2));
             if (gid == 2) {
-                steps.add(pull(GROUP_2));
-                steps.add(pull(GROUP_2));
+                add(pull(GROUP_2), pull(GROUP_2));
             }
         }
         if (hasLateChunk) {
@@ -157,12 +180,12 @@ final class ShardStepGenerator {
         }
         Answer answer = random.nextBoolean() ? ONE_ITEM : THREE_ITEMS_OR_REFUSAL;
         for (int i = random.nextInt(3); i >= 0; i--) {
-            steps.add(new ReplyToAll(Optional.empty(), 1, answer));
+            add(new ReplyToAll(Optional.empty(), 1, answer));
         }
         drawCommands(2, bucket);
         if (profile.hasDeletion()) {
             for (int request = 0; request < 6; request++) { // an earlier deletion may still be pending
-                steps.add(new Delete(GROUP_2, new Pick(request), false));
+                add(new Delete(GROUP_2, new Pick(request), false));
             }
         }
     }
@@ -170,11 +193,11 @@ final class ShardStepGenerator {
     /** The first chunk from group 2 is so late that it is requested again. It arrives after the second chunk. */
     private void addLateFirstChunk() {
         Reply replyWithOneRecord = new Reply(GROUP_2, QueuePosition.LATEST, ONE_ITEM, false);
-        steps.add(new Reply(GROUP_2, QueuePosition.LATEST, ONE_ITEM, true)); // this reply is late
-        steps.add(Wait.FOR_RETRY);
-        steps.addAll(List.of(replyWithOneRecord, replyWithOneRecord));
-        steps.add(new DeliverLateReply(Pick.FIRST));
-        steps.add(new Reply(GROUP_2, QueuePosition.LATEST, THREE_ITEMS_OR_REFUSAL, false)); // usually the last chunk
+        add(new Reply(GROUP_2, QueuePosition.LATEST, ONE_ITEM, true)); // this reply is late
+        add(Wait.FOR_RETRY);
+        add(replyWithOneRecord, replyWithOneRecord);
+        add(new DeliverLateReply(Pick.FIRST));
+        add(new Reply(GROUP_2, QueuePosition.LATEST, THREE_ITEMS_OR_REFUSAL, false)); // usually the last chunk
     }
 
     /**
@@ -188,15 +211,14 @@ final class ShardStepGenerator {
         addJoins();
         for (int gid : new int[] {3, 1, 2, 1}) {
             drawCommands(1, bucket);
-            steps.add(new ToggleLag(laggingServer, true));
-            steps.add(moveTo(gid, bucket));
+            add(new ToggleLag(laggingServer, true));
+            add(moveTo(gid, bucket));
             addTransfers();
-            steps.add(new ToggleLag(laggingServer, true));
+            add(new ToggleLag(laggingServer, true));
         }
-        steps.add(elect(laggingServer));
-        steps.add(Wait.FOR_CONFIG_POLL);
-        steps.add(new ReplyToAll(Optional.of(GROUP_2), 1, THREE_ITEMS_OR_REFUSAL)); // group 3 refuses again
-        steps.add(new ReplyToAll(Optional.of(GROUP_3), 1, ONE_ITEM)); // group 2 deletes its copy
+        add(elect(laggingServer), Wait.FOR_CONFIG_POLL);
+        add(new ReplyToAll(Optional.of(GROUP_2), 1, THREE_ITEMS_OR_REFUSAL)); // group 3 refuses again
+        add(new ReplyToAll(Optional.of(GROUP_3), 1, ONE_ITEM)); // group 2 deletes its copy
     }
 
     /**
@@ -220,18 +242,16 @@ final class ShardStepGenerator {
     private void addSecondGainWhileNextLeaderLags() {
         Pick bucket = drawPick();
         addJoins();
-        steps.add(moveTo(2, bucket));
+        add(moveTo(2, bucket));
         addTransfers();
-        steps.add(moveTo(1, bucket));
-        steps.add(Wait.FOR_CONFIG_POLL);
+        add(moveTo(1, bucket), Wait.FOR_CONFIG_POLL);
         draw(Kind.TOGGLE_LAG);
         addTransfers();
         drawCommands(2, bucket);
-        steps.add(moveTo(3, bucket));
+        add(moveTo(3, bucket));
         addTransfers();
-        steps.add(moveTo(1, bucket));
-        steps.add(Wait.FOR_CONFIG_POLL);
-        steps.add(new ElectLaggingServer(true));
+        add(moveTo(1, bucket), Wait.FOR_CONFIG_POLL);
+        add(new ElectLaggingServer(true));
     }
 
     /**
@@ -241,53 +261,49 @@ final class ShardStepGenerator {
     private void addLostDeletion() {
         Pick bucket = drawPick();
         addJoins();
-        steps.add(moveTo(1, bucket));
+        add(moveTo(1, bucket));
         addTransfers();
         drawCommands(1, bucket);
-        steps.add(moveTo(2, bucket));
-        steps.add(Wait.FOR_CONFIG_POLL);
-        steps.add(advance(GROUP_2));
-        steps.add(pull(GROUP_2));
-        steps.add(pull(GROUP_2));
+        add(moveTo(2, bucket), Wait.FOR_CONFIG_POLL);
+        add(advance(GROUP_2));
+        add(pull(GROUP_2), pull(GROUP_2));
         draw(Kind.TOGGLE_COMMIT_DELAY);
         for (int server = 0; server < 3; server++) {
-            steps.add(new Delete(GROUP_2, new Pick(server), false));
+            add(new Delete(GROUP_2, new Pick(server), false));
         }
-        steps.add(Wait.FOR_TIMEOUT);
-        steps.add(elect(drawPick()));
+        add(Wait.FOR_TIMEOUT);
+        add(elect(drawPick()));
     }
 
     /** Group 1 receives a bucket, executes a command on it, and freezes it for one of the neighbours. */
     private void addGainAndLoss(Pick bucket) {
-        steps.add(moveTo(1, bucket));
+        add(moveTo(1, bucket));
         addTransfers();
         drawCommands(1, bucket);
-        steps.add(moveTo(2 + random.nextInt(2), bucket));
-        steps.add(Wait.FOR_CONFIG_POLL);
+        add(moveTo(2 + random.nextInt(2), bucket), Wait.FOR_CONFIG_POLL);
     }
 
     /** The missing groups join. */
     private void addJoins() {
         drawCommands(1, Pick.FIRST);
-        steps.add(Configure.NEXT_JOIN);
-        steps.add(Configure.NEXT_JOIN);
+        add(Configure.NEXT_JOIN, Configure.NEXT_JOIN);
         addTransfers();
     }
 
     /** All groups adopt the next versions, and usually receive their buckets. */
     private void addTransfers() {
-        steps.add(Wait.FOR_CONFIG_POLL);
+        add(Wait.FOR_CONFIG_POLL);
         for (Pick neighbour : List.of(GROUP_2, GROUP_3)) {
-            steps.add(advanceAndWrite(neighbour));
+            add(advanceAndWrite(neighbour));
             for (int server = 0; server < 3; server++) {
-                steps.add(pull(neighbour));
+                add(pull(neighbour));
                 if (profile.hasDeletion()) {
-                    steps.add(new Delete(neighbour, new Pick(server), false));
+                    add(new Delete(neighbour, new Pick(server), false));
                 }
             }
-            steps.add(advance(neighbour));
+            add(advance(neighbour));
         }
-        steps.add(new ReplyToAll(Optional.empty(), 5, THREE_ITEMS_OR_REFUSAL));
+        add(new ReplyToAll(Optional.empty(), 5, THREE_ITEMS_OR_REFUSAL));
     }
 
     /** Moves a bucket to the group {@code gid} if all groups have joined, and otherwise to one that has. */
@@ -317,19 +333,23 @@ final class ShardStepGenerator {
 
     // ==== From numbers to records ====================================================================================
 
+    private void add(ShardStep... next) {
+        Collections.addAll(steps, next);
+    }
+
     private Pick drawPick() {
         return new Pick(Draw.number(random));
     }
 
     private void drawCommands(int count, Pick bucket) {
         for (int i = 0; i < count; i++) {
-            steps.add(command(drawPick(), bucket, Draw.number(random)));
+            add(command(drawPick(), bucket, Draw.number(random)));
         }
     }
 
     private void draw(Kind... kinds) {
         for (Kind kind : kinds) {
-            steps.add(toStep(kind, Draw.next(random)));
+            add(toStep(kind, Draw.next(random)));
         }
     }
 

@@ -8,6 +8,7 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.sim.Message;
@@ -16,9 +17,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.TransferError;
 import io.multiraft.storage.Keys;
 import java.util.HashMap;
@@ -70,24 +69,21 @@ final class ShardTransferJudge {
     /** Compares a bucket that a neighbour has received completely with the group's frozen copy. */
     void checkReceived(Handover handover, BucketData received) {
         BucketData copy = frozenCopies.get(handover);
+        int bucket = handover.bucket();
+        long version = handover.version();
         require(
                 copy.records().equals(received.records()),
                 HANDOVER,
                 () -> Text.of(
                         "shard-spec.chunks-differ",
-                        handover.bucket(),
-                        handover.version(),
+                        bucket,
+                        version,
                         BucketData.describe(copy.records()),
                         BucketData.describe(received.records())));
         require(
                 copy.sessions().equals(received.sessions()),
                 EXACTLY_ONCE,
-                () -> Text.of(
-                        "shard-spec.sessions-differ",
-                        handover.bucket(),
-                        handover.version(),
-                        copy.sessions(),
-                        received.sessions()));
+                () -> Text.of("shard-spec.sessions-differ", bucket, version, copy.sessions(), received.sessions()));
     }
 
     /** Checks that the group may serve a bucket. Returns the next state, in which it has received the bucket. */
@@ -124,32 +120,23 @@ final class ShardTransferJudge {
                 .anyMatch(next -> next.isEmpty() || isComplete(chunks, next));
     }
 
-    private static Handover handover(DeleteRequest request) {
-        return new Handover(request.getBucket(), request.getVersion());
-    }
-
     void checkPullReply(Server server, Message message, GroupModel state) {
-        PullRequest request = message.request().parse(PullRequest.parser());
         PullReply reply = message.parse(PullReply.parser());
-        Handover handover = new Handover(request.getBucket(), request.getVersion());
-        Text facts = Text.of(
-                "shard-spec.pull-reply",
-                server,
-                state.version(),
-                handover.bucket(),
-                handover.version(),
-                reply.getError());
+        Handover handover = handoverOf(message.request());
+        TransferError error = reply.getError();
+        Text facts =
+                Text.of("shard-spec.pull-reply", server, state.version(), handover.bucket(), handover.version(), error);
         boolean isTooEarly = ShardSpecification.replyToPull(state, handover) == TransferError.NOT_YET;
-        if (reply.getError() != TransferError.OK && reply.getError() != TransferError.GONE) {
+        if (error != TransferError.OK && error != TransferError.GONE) {
             require(
-                    isTooEarly || reply.getError() != TransferError.NOT_YET,
+                    isTooEarly || error != TransferError.NOT_YET,
                     AVAILABILITY,
                     LIVENESS,
                     () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version()));
             return;
         }
         require(!isTooEarly, HANDOVER, () -> Text.of("shard-spec.pull-answered-early", facts));
-        if (reply.getError() == TransferError.OK) {
+        if (error == TransferError.OK) {
             checkChunk(facts, reply.getChunk(), frozenCopies.get(handover));
         } else {
             require(
@@ -194,29 +181,26 @@ final class ShardTransferJudge {
     }
 
     void checkDeleteReply(Server server, Message message, GroupModel state) {
-        Handover handover = handover(message.request().parse(DeleteRequest.parser()));
+        Handover handover = handoverOf(message.request());
         if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
             return;
         }
+        int bucket = handover.bucket();
         require(
                 ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
                 SIZE_BUDGET,
                 () -> Text.of(
-                        "shard-spec.delete-confirmed-early",
-                        server,
-                        handover.bucket(),
-                        handover.version(),
-                        state.version()));
+                        "shard-spec.delete-confirmed-early", server, bucket, handover.version(), state.version()));
         require(
                 ShardSpecification.replyToPull(state, handover) == TransferError.GONE
                         || isReplaced(state, handover)
                         || group.log().commitIndex() > requestedDeletions.get(handover),
                 SIZE_BUDGET,
-                () -> Text.of("shard-spec.confirmed-without-deletion", server, handover.bucket(), handover.version()));
+                () -> Text.of("shard-spec.confirmed-without-deletion", server, bucket, handover.version()));
     }
 
     void checkDeleteRequest(Server server, Message message) {
-        Handover handover = handover(message.parse(DeleteRequest.parser()));
+        Handover handover = handoverOf(message);
         require(
                 states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
                 HANDOVER,
@@ -226,14 +210,13 @@ final class ShardTransferJudge {
     /** Records a chunk or a Delete request that has arrived at a server of the group. */
     void recordArrival(Message message) {
         if (!message.isReply() && message.methodName().equals("Delete")) {
-            Handover handover = handover(message.parse(DeleteRequest.parser()));
-            requestedDeletions.putIfAbsent(handover, group.log().commitIndex());
+            requestedDeletions.putIfAbsent(handoverOf(message), group.log().commitIndex());
         } else if (message.isReply() && message.methodName().equals("Pull")) {
             PullReply reply = message.parse(PullReply.parser());
             if (reply.getError() == TransferError.OK) {
                 Chunk chunk = reply.getChunk();
                 arrivedChunks
-                        .computeIfAbsent(new Handover(chunk.getBucket(), chunk.getVersion()), key -> new HashMap<>())
+                        .computeIfAbsent(handoverOf(chunk), key -> new HashMap<>())
                         .computeIfAbsent(chunk.getCursor(), key -> new HashSet<>())
                         .add(chunk.getNextCursor());
             }

@@ -21,7 +21,6 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
-import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Effect;
@@ -39,11 +38,11 @@ import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -71,7 +70,6 @@ public final class ShardCluster extends SystemUnderTest {
     private final Map<Long, ServerGroup> groups = new TreeMap<>();
     private final ServerGroup configServers;
     private final KvHistoryChecker historyChecker = new KvHistoryChecker();
-    private final GarbageChecker garbageChecker;
     private final Map<String, String> expectedValues = new TreeMap<>();
     private final Map<String, String> unreadValues = new TreeMap<>();
     private final List<Message> sentRequests = new ArrayList<>();
@@ -86,7 +84,6 @@ public final class ShardCluster extends SystemUnderTest {
             ShardOptions options) {
         super(simulation);
         system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        garbageChecker = system.newGarbageChecker();
         configServers = ServerGroup.oneOfSeveral(simulation, system.configServers());
         system.groups().forEach((gid, group) -> groups.put(gid, ServerGroup.oneOfSeveral(simulation, group)));
         simulation.addObserver(new Observer() {
@@ -265,7 +262,7 @@ public final class ShardCluster extends SystemUnderTest {
     /** Returns a new value for {@code key} that differs from all other values in this run. */
     public String uniqueValue(String key) {
         String value = "p0." + ++valueCount + ";";
-        garbageChecker.addToken(value, bytesOf(key));
+        system.garbageChecker().addToken(value, bytesOf(key));
         return value;
     }
 
@@ -430,27 +427,23 @@ public final class ShardCluster extends SystemUnderTest {
     }
 
     private Optional<Text> findGarbage() {
-        return garbageChecker
-                .findGarbage(
-                        groups.keySet(),
-                        gid -> groups.get(gid).members.stream()
-                                .map(simulation::node)
-                                .toList())
+        return system.garbageChecker()
+                .findGarbage()
                 .or(this::findOversizedStorage)
                 .or(system.handoverOracle()::findMissingDelete);
     }
 
     private Optional<Text> findOversizedStorage() {
-        for (Map.Entry<Long, ServerGroup> group : groups.entrySet()) {
-            List<Integer> buckets = bucketsOf(group.getKey());
+        for (long gid : groups.keySet()) {
+            List<Integer> buckets = bucketsOf(gid);
             long valueBytes = valueBytesIn(buckets);
             long limit = buckets.isEmpty() ? MAX_EMPTY_GROUP_BYTES : 4 * valueBytes / 3 + MAX_METADATA_BYTES;
-            for (Address server : group.getValue().members) {
+            for (Address server : group(gid).members) {
                 long stored = system.dataBytes(server);
                 if (stored > limit) {
                     return Optional.of(
                             buckets.isEmpty()
-                                    ? Text.of("shard.too-much-without-buckets", server, stored, limit, group.getKey())
+                                    ? Text.of("shard.too-much-without-buckets", server, stored, limit, gid)
                                     : Text.of(
                                             "shard.too-much-data",
                                             server,
@@ -458,7 +451,7 @@ public final class ShardCluster extends SystemUnderTest {
                                             buckets.size(),
                                             valueBytes,
                                             limit,
-                                            group.getKey()));
+                                            gid));
                 }
             }
         }
@@ -496,17 +489,17 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Cuts all links between a group and the config servers. */
     public void disconnectFromConfigServers(long gid) {
-        disconnect(groups.get(gid).members, configServers.members);
+        forEachLink(group(gid), configServers, simulation::cut);
     }
 
     /** Restores the links that {@link #disconnectFromConfigServers} has cut. */
     public void reconnectToConfigServers(long gid) {
-        reconnect(groups.get(gid).members, configServers.members);
+        forEachLink(group(gid), configServers, simulation::heal);
     }
 
     /** Cuts all links between two groups. */
     public void disconnectGroups(long one, long other) {
-        disconnect(groups.get(one).members, groups.get(other).members);
+        forEachLink(group(one), group(other), simulation::cut);
     }
 
     /** Drops all messages from a group to a client. */
@@ -514,17 +507,10 @@ public final class ShardCluster extends SystemUnderTest {
         groups.get(gid).members.forEach(member -> simulation.cut(member, client.address()));
     }
 
-    private void disconnect(Collection<Address> one, Collection<Address> other) {
-        one.forEach(left -> other.forEach(right -> {
-            simulation.cut(left, right);
-            simulation.cut(right, left);
-        }));
-    }
-
-    private void reconnect(Collection<Address> one, Collection<Address> other) {
-        one.forEach(left -> other.forEach(right -> {
-            simulation.heal(left, right);
-            simulation.heal(right, left);
+    private static void forEachLink(ServerGroup one, ServerGroup other, BiConsumer<Address, Address> action) {
+        one.members.forEach(left -> other.members.forEach(right -> {
+            action.accept(left, right);
+            action.accept(right, left);
         }));
     }
 

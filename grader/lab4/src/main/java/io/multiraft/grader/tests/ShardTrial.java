@@ -40,7 +40,7 @@ public final class ShardTrial extends Trial {
         return new ShardCluster(
                 newSimulation(NetworkModel.RELIABLE),
                 implementations(),
-                new SimulatedShardSystem.Topology(3, gids, 3, nBuckets),
+                new SimulatedShardSystem.Topology(gids, 3, nBuckets),
                 options);
     }
 

@@ -98,15 +98,8 @@ public final class BucketOracle implements Observer {
         }
     }
 
-    /** The entry that a server is applying. */
-    private static final class CurrentEntry {
-        private final long index;
-        private Optional<ExecutedWrite> execution = Optional.empty();
-
-        CurrentEntry(long index) {
-            this.index = index;
-        }
-    }
+    /** The entry that a server is applying, and the write that it has executed for it. */
+    private record CurrentEntry(long index, Optional<ExecutedWrite> execution) {}
 
     private record WrittenValue(ByteString key, ByteString value) {}
 
@@ -158,7 +151,7 @@ public final class BucketOracle implements Observer {
         if (effect instanceof NodeEffect.Applied applied) {
             groupOf.apply(node.address()).ifPresent(gid -> {
                 finishEntry(node, gid);
-                currentEntries.put(node.address(), new CurrentEntry(applied.index()));
+                currentEntries.put(node.address(), new CurrentEntry(applied.index(), Optional.empty()));
             });
         } else if (effect instanceof NodeEffect.Report report && report.detail() instanceof ExecutedWrite write) {
             groupOf.apply(node.address()).ifPresent(gid -> recordExecution(node, gid, write));
@@ -235,12 +228,13 @@ public final class BucketOracle implements Observer {
 
     private void recordExecution(SimNode node, long gid, ExecutedWrite execution) {
         CurrentEntry entry = currentEntries.get(node.address());
-        if (entry == null) {
-            throw new Violation(PROTOCOL, Text.of("shard.executed-outside-log", node, describe(execution.command())));
-        }
+        require(
+                entry != null,
+                PROTOCOL,
+                () -> Text.of("shard.executed-outside-log", node, describe(execution.command())));
         boolean isFirst =
                 !firstResults.computeIfAbsent(gid, key -> new HashMap<>()).containsKey(entry.index);
-        entry.execution = Optional.of(execution);
+        currentEntries.put(node.address(), new CurrentEntry(entry.index, Optional.of(execution)));
         finishEntry(node, gid);
         if (isFirst) {
             checkWrite(new AppliedWrite(gid, node, entry.index, 0), execution);
@@ -297,15 +291,9 @@ public final class BucketOracle implements Observer {
     private void checkTakesEffectOnce(AppliedWrite write, int bucketId, KvCommand command) {
         AppliedWrite earlier = writes.get(new WrittenValue(command.getKey(), command.getValue()));
         if (earlier != null) {
-            throw new Violation(
-                    EXACTLY_ONCE,
-                    LINEARIZABILITY,
-                    Text.of(
-                            "shard.executed-twice",
-                            describe(command),
-                            earlier.text(),
-                            write.text(),
-                            configs.describeOwners(bucketId, configs.latestVersion())));
+            Text owners = configs.describeOwners(bucketId, configs.latestVersion());
+            Text facts = Text.of("shard.executed-twice", describe(command), earlier.text(), write.text(), owners);
+            throw new Violation(EXACTLY_ONCE, LINEARIZABILITY, facts);
         }
     }
 

@@ -2,18 +2,18 @@
 package io.multiraft.grader.check.shard;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.TrackedKeys;
 import io.multiraft.grader.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongFunction;
-import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,19 +38,22 @@ public final class GarbageChecker {
     private final Simulation simulation;
     private final KnownConfigs configs;
     private final LastHandoverMessages lastMessages;
-    private final ToIntFunction<ByteString> bucketOf;
+    private final TrackedKeys keys;
+    private final Map<Long, List<Address>> groups;
     private final Map<String, ByteString> keysByToken = new HashMap<>();
 
-    /** Creates a checker that does not know any values yet. */
+    /** Creates a checker that does not know any values yet; {@code groups} has the servers by gid. */
     public GarbageChecker(
             Simulation simulation,
             KnownConfigs configs,
             LastHandoverMessages lastMessages,
-            ToIntFunction<ByteString> bucketOf) {
+            TrackedKeys keys,
+            Map<Long, List<Address>> groups) {
         this.simulation = simulation;
         this.configs = configs;
         this.lastMessages = lastMessages;
-        this.bucketOf = bucketOf;
+        this.keys = keys;
+        this.groups = groups;
     }
 
     /** Adds a token, such as {@code p3.17;}, which occurs only in a value of {@code key}. */
@@ -59,14 +62,13 @@ public final class GarbageChecker {
     }
 
     /**
-     * Describes the first value that a server of the groups {@code gids} stores although its group does not own the
-     * value's bucket; empty if there is none. May advance the simulation.
-     *
-     * @param serversOf returns the servers of a group
+     * Describes the first value that a server stores although its group does not own the value's bucket; empty if there
+     * is none. May advance the simulation.
      */
-    public Optional<Text> findGarbage(Iterable<Long> gids, LongFunction<List<SimNode>> serversOf) {
-        for (long gid : gids) {
-            for (SimNode server : serversOf.apply(gid)) {
+    public Optional<Text> findGarbage() {
+        for (long gid : groups.keySet()) {
+            for (Address address : groups.get(gid)) {
+                SimNode server = simulation.node(address);
                 Optional<Text> found = findToken(gid, server).or(() -> findWrittenRecord(gid, server));
                 if (found.isPresent()) {
                     return found;
@@ -83,15 +85,9 @@ public final class GarbageChecker {
             while (tokens.find()) {
                 ByteString key = keysByToken.get(tokens.group());
                 if (key != null && !owns(gid, key)) {
-                    return Optional.of(describe(
-                            Text.of(
-                                    "shard.value-kept",
-                                    server,
-                                    gid,
-                                    tokens.group(),
-                                    key.toStringUtf8(),
-                                    bucketOf.applyAsInt(key)),
-                            key));
+                    Text garbage = Text.of(
+                            "shard.value-kept", server, gid, tokens.group(), key.toStringUtf8(), keys.bucketOf(key));
+                    return Optional.of(describe(garbage, key));
                 }
             }
         }
@@ -107,15 +103,15 @@ public final class GarbageChecker {
                 .filter(key -> !owns(gid, key))
                 .findFirst()
                 .map(key -> describe(
-                        Text.of("shard.record-kept", server, gid, key.toStringUtf8(), bucketOf.applyAsInt(key)), key));
+                        Text.of("shard.record-kept", server, gid, key.toStringUtf8(), keys.bucketOf(key)), key));
     }
 
     private boolean owns(long gid, ByteString key) {
-        return configs.ownerOf(bucketOf.applyAsInt(key)) == gid;
+        return configs.ownerOf(keys.bucketOf(key)) == gid;
     }
 
     private Text describe(Text garbage, ByteString key) {
-        int bucket = bucketOf.applyAsInt(key);
+        int bucket = keys.bucketOf(key);
         return Text.sentences(
                 garbage,
                 configs.describeOwners(bucket, configs.latestVersion()),

@@ -6,6 +6,8 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.chunkIn;
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -19,9 +21,6 @@ import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.DeleteRequest;
-import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.HashSet;
@@ -66,36 +65,27 @@ public final class HandoverOracle implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.methodName().equals("Pull") && message.isReply()) {
-            recordChunk(message, message.parse(PullReply.parser()).getChunk());
-        } else if (message.methodName().equals("Push") && !message.isReply()) {
-            recordChunk(message, message.parse(PushRequest.parser()).getChunk());
-        } else if (message.methodName().equals("Delete") && !message.isReply()) {
-            DeleteRequest request = message.parse(DeleteRequest.parser());
-            transferOf(new Handover(request.getBucket(), request.getVersion()), message.to(), message.from())
+        chunkIn(message)
+                .filter(Chunk::getDone)
+                .flatMap(chunk -> transferOf(handoverOf(chunk), message.from(), message.to()))
+                .ifPresent(completed::add);
+        if (message.methodName().equals("Delete") && !message.isReply()) {
+            transferOf(handoverOf(message), message.to(), message.from())
                     .filter(completed::contains)
                     .ifPresent(deletionRequested::add);
         } else if (message.methodName().equals("Delete")
                 && message.parse(DeleteReply.parser()).getError() == TransferError.OK) {
-            countConfirmation(message.to(), message.request().parse(DeleteRequest.parser()));
+            countConfirmation(message.to(), handoverOf(message.request()));
         }
     }
 
-    private void countConfirmation(Address server, DeleteRequest request) {
-        Handover handover = new Handover(request.getBucket(), request.getVersion());
+    private void countConfirmation(Address server, Handover handover) {
         confirmations.add(handover);
         require(
                 confirmations.count(handover) <= MAX_CONFIRMATIONS,
                 RPC_BUDGET,
                 () -> Text.of(
                         "shard.delete-repeated", server, handover.bucket(), handover.version(), MAX_CONFIRMATIONS));
-    }
-
-    private void recordChunk(Message message, Chunk chunk) {
-        if (chunk.getDone()) {
-            transferOf(new Handover(chunk.getBucket(), chunk.getVersion()), message.from(), message.to())
-                    .ifPresent(completed::add);
-        }
     }
 
     /** The transfer between the groups of two servers; empty if one of the nodes belongs to no group. */

@@ -17,6 +17,7 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -77,9 +78,7 @@ public final class KnownConfigs implements Observer {
 
     /** The newest known configuration. */
     public Optional<Config> latest() {
-        return versions.isEmpty()
-                ? Optional.empty()
-                : Optional.of(versions.lastEntry().getValue());
+        return Optional.ofNullable(versions.lastEntry()).map(Map.Entry::getValue);
     }
 
     /** The configuration with this version; empty if it is not known. */

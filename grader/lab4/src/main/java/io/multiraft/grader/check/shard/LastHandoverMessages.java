@@ -5,13 +5,12 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushReply;
-import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,9 +27,6 @@ public final class LastHandoverMessages implements Observer {
 
     /** A server that has sent a request within this time is assumed to be still waiting for its result. */
     private static final long RECENT_MICROS = 1_000_000;
-
-    /** A transfer: the bucket, and the configuration version in which its previous owner lost it. */
-    private record Handover(int bucket, long version) {}
 
     private static final class Messages {
         Message lastRequest;
@@ -55,7 +51,7 @@ public final class LastHandoverMessages implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (!message.isReply() && isHandoverMessage(message)) {
+        if (!message.isReply() && METHODS.contains(message.methodName())) {
             Messages messages = messagesOf(message);
             messages.lastRequest = message;
             messages.previousReply = messages.reply == null ? messages.previousReply : messages.reply;
@@ -65,7 +61,7 @@ public final class LastHandoverMessages implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply() && isHandoverMessage(message)) {
+        if (message.isReply() && METHODS.contains(message.methodName())) {
             Messages messages = messagesOf(message.request());
             if (message.request().id() != messages.lastRequest.id()) {
                 messages.previousReply = message;
@@ -76,24 +72,11 @@ public final class LastHandoverMessages implements Observer {
         }
     }
 
-    private static boolean isHandoverMessage(Message message) {
-        return METHODS.contains(message.methodName());
-    }
-
     private Messages messagesOf(Message request) {
-        if (request.methodName().equals("Delete")) {
-            int bucket = request.parse(DeleteRequest.parser()).getBucket();
-            return deletesByBucket.computeIfAbsent(bucket, key -> new Messages());
-        }
-        Handover transfer;
-        if (request.methodName().equals("Pull")) {
-            PullRequest pull = request.parse(PullRequest.parser());
-            transfer = new Handover(pull.getBucket(), pull.getVersion());
-        } else {
-            PushRequest push = request.parse(PushRequest.parser());
-            transfer = new Handover(push.getChunk().getBucket(), push.getChunk().getVersion());
-        }
-        return messagesByHandover.computeIfAbsent(transfer, key -> new Messages());
+        Handover handover = HandoverMessages.handoverOf(request);
+        return request.methodName().equals("Delete")
+                ? deletesByBucket.computeIfAbsent(handover.bucket(), key -> new Messages())
+                : messagesByHandover.computeIfAbsent(handover, key -> new Messages());
     }
 
     /** Whether a server has asked for the data of {@code bucket} that a group waits for, or has sent it. */

@@ -8,6 +8,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushReply;
@@ -127,25 +128,22 @@ public final class ShardTriggerEvents implements Observer {
         }
         PullReply reply = message.parse(PullReply.parser());
         if (reply.getError() == TransferError.OK) {
-            chunkReceived(message.to(), reply.getChunk().getDone());
+            chunkReceived(message.to(), reply.getChunk());
         }
     }
 
     private void handlePush(Message message) {
-        if (message.isReply()) {
-            if (message.parse(PushReply.parser()).getError() == TransferError.OK) {
-                announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());
-            }
-        } else {
-            chunkReceived(
-                    message.to(), message.parse(PushRequest.parser()).getChunk().getDone());
+        if (!message.isReply()) {
+            chunkReceived(message.to(), message.parse(PushRequest.parser()).getChunk());
+        } else if (message.parse(PushReply.parser()).getError() == TransferError.OK) {
+            announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());
         }
     }
 
-    private void chunkReceived(Address server, boolean isLast) {
+    private void chunkReceived(Address server, Chunk chunk) {
         chunksReceived++;
         announce(CHUNK_RECEIVED, server);
-        if (isLast) {
+        if (chunk.getDone()) {
             announce(LAST_CHUNK_RECEIVED, server);
         }
     }

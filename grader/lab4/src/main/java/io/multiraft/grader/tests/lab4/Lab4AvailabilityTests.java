@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
-import static io.multiraft.kv.KvCommands.command;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Property;
@@ -13,7 +17,6 @@ import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.ShardOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +30,6 @@ import java.util.stream.LongStream;
 
 /** Tests that buckets are served as soon as possible, even while their group is waiting for other buckets. */
 final class Lab4AvailabilityTests {
-    /** One millisecond, in microseconds. */
-    private static final long MS = 1_000;
 
     /** A command must get a result within this time if its bucket does not move. */
     private static final Duration UNMOVED_BUCKET_TIMEOUT = Duration.ofMillis(1_500);
@@ -44,11 +45,8 @@ final class Lab4AvailabilityTests {
             ShardCluster cluster, Map<Integer, StoreClient> clients, IntPredicate buckets, Duration timeout, Text why) {
         Map<Integer, PendingResult<KvResult>> appends = new TreeMap<>();
         IntStream.range(0, 10).filter(buckets).forEach(bucket -> {
-            String key = cluster.keyOf(bucket);
-            String value = cluster.uniqueValue(key);
             StoreClient client = clients.computeIfAbsent(bucket, none -> cluster.retryingClient());
-            appends.put(bucket, client.submit(command(Operation.APPEND, key, value)));
-            cluster.recordAppend(key, value);
+            appends.put(bucket, submitAppend(cluster, client, cluster.keyOf(bucket)));
         });
         cluster.await(timeout, () -> appends.values().stream().allMatch(PendingResult::isDone));
         List<Integer> unanswered = appends.keySet().stream()
@@ -83,28 +81,22 @@ final class Lab4AvailabilityTests {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2, 3);
         cluster.awaitSettled();
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         long downGid = 1L + trial.random().nextInt(3);
         List<Integer> awaitedBuckets = cluster.bucketsOf(downGid);
         cluster.group(downGid).crashAll();
         cluster.leave(downGid);
         cluster.runMillis(trial.random().nextInt(500));
+        Text why = Text.of("shard-tests.unmoved", downGid);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 5; round++) {
-            expectServed(
-                    cluster,
-                    clients,
-                    bucket -> !awaitedBuckets.contains(bucket),
-                    UNMOVED_BUCKET_TIMEOUT,
-                    Text.of("shard-tests.unmoved", downGid));
+            expectServed(cluster, clients, bucket -> !awaitedBuckets.contains(bucket), UNMOVED_BUCKET_TIMEOUT, why);
             cluster.runMillis(400);
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
         cluster.group(downGid).restartAll();
         cluster.awaitSettled(Text.of("shard-tests.running-again", downGid));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.hands-over-all", downGid));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.hands-over-all", downGid));
     }
 
     @Graded(step = "4C", points = 6, rules = "4C.2", runs = 4)
@@ -112,8 +104,7 @@ final class Lab4AvailabilityTests {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2);
         cluster.awaitSettled();
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         long first = 1L + trial.random().nextInt(2);
         // groups 1 and 2 are down in turn, because group 3 may pull from either of them first
         for (long downGid : List.of(first, 3 - first)) {
@@ -122,8 +113,7 @@ final class Lab4AvailabilityTests {
             cluster.leave(3);
             cluster.awaitSettled(Text.of("shard-tests.all-running"));
         }
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
     }
 
     private static void checkBucketsFromTheRunningGroupAreServed(ShardCluster cluster, long downGid) {
@@ -135,14 +125,11 @@ final class Lab4AvailabilityTests {
         cluster.awaitVersion(2, version, Duration.ofSeconds(5));
         cluster.group(downGid).crashAll();
         cluster.join(3);
+        Text why = Text.of("shard-tests.other-owner-runs", 3 - downGid, downGid);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 3; round++) {
-            expectServed(
-                    cluster,
-                    clients,
-                    bucket -> !awaitedBuckets.contains(bucket),
-                    round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT,
-                    Text.of("shard-tests.other-owner-runs", 3 - downGid, downGid));
+            Duration timeout = round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT;
+            expectServed(cluster, clients, bucket -> !awaitedBuckets.contains(bucket), timeout, why);
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
         cluster.group(downGid).restartAll();
@@ -154,8 +141,7 @@ final class Lab4AvailabilityTests {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, ShardOptions.DEFAULT.withChunkBytes(1));
         cluster.join(1, 2);
         cluster.awaitSettled();
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         int largeBucket = cluster.bucketsOf(1).get(trial.random().nextInt(5));
         cluster.keysOf(largeBucket).limit(80).toList().forEach(key -> cluster.write(client, key, 10));
         for (String method : List.of("Pull", "Push")) {
@@ -164,49 +150,36 @@ final class Lab4AvailabilityTests {
                     Effect.Delay.ofReplies(List.of("groups"), List.of("groups"), method, 1_000_000, 80 * MS));
         }
         cluster.move(largeBucket, 2);
+        Text why = Text.of("shard-tests.only-large-bucket-moves", largeBucket);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 5; round++) {
-            expectServed(
-                    cluster,
-                    clients,
-                    bucket -> bucket != largeBucket,
-                    UNMOVED_BUCKET_TIMEOUT,
-                    Text.of("shard-tests.only-large-bucket-moves", largeBucket));
+            expectServed(cluster, clients, bucket -> bucket != largeBucket, UNMOVED_BUCKET_TIMEOUT, why);
             cluster.runMillis(300);
         }
         expectNotAllServed(cluster, bucket -> bucket == largeBucket);
         cluster.awaitSettled();
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
     }
 
     @Graded(step = "4C", points = 1, rules = "4C.4", runs = 1)
     void bucketsThatAreNotReadyDoNotDelayOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.leave(2);
         cluster.joinWithoutRebalance(1, 2, 3);
-        for (int bucket = 0; bucket < 5; bucket++) {
-            cluster.move(bucket, 2);
-        }
+        moveFirstBuckets(cluster, 5, 2);
         cluster.move(5, 3);
         cluster.awaitSettled();
         cluster.group(3).crashAll();
         cluster.move(5, 2); // from now on, group 2 waits for bucket 5 and adopts no other configuration
         cluster.leave(2, 3);
-        expectServed(
-                cluster,
-                new HashMap<>(),
-                bucket -> bucket > 5,
-                MOVED_BUCKET_TIMEOUT,
-                Text.of("shard-tests.some-are-ready"));
+        Text why = Text.of("shard-tests.some-are-ready");
+        expectServed(cluster, new HashMap<>(), bucket -> bucket > 5, MOVED_BUCKET_TIMEOUT, why);
         expectNotAllServed(cluster, bucket -> bucket <= 5);
         cluster.group(3).restartAll();
         cluster.awaitSettled(Text.of("shard-tests.all-running"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
     }
 
     @Graded(step = "4C", points = 6, rules = "4C.3", runs = 16)
@@ -216,8 +189,7 @@ final class Lab4AvailabilityTests {
                 LongStream.rangeClosed(1, 3 + trial.random().nextInt(2)).toArray();
         cluster.join(joinedGids);
         cluster.awaitSettled();
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         Config before = cluster.latestConfig();
         long unreachableGid = 1L + trial.random().nextInt(3);
         boolean crashed = trial.random().nextBoolean();
@@ -245,8 +217,7 @@ final class Lab4AvailabilityTests {
         cluster.healNetwork();
         cluster.group(unreachableGid).restartAll();
         cluster.awaitSettled(Text.of("shard-tests.all-connected"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
     }
 
     /** Crashes a group if {@code crashed}; otherwise disconnects it from all other groups. */

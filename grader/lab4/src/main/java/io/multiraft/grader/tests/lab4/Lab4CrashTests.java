@@ -5,6 +5,12 @@ import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.tests.ShardCluster.selector;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.SMALL_CHUNKS_AND_LOGS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.crashOf;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.grader.campaign.GraderClient;
@@ -23,7 +29,6 @@ import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
-import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.List;
@@ -33,18 +38,10 @@ import java.util.Optional;
  * Tests crashes of servers and groups while buckets move, and commands that are retried after their bucket has moved.
  */
 final class Lab4CrashTests {
-    /** One millisecond, in microseconds. */
-    private static final long MS = 1_000;
-
-    private static ShardOptions smallChunksAndLogs() {
-        return ShardOptions.DEFAULT
-                .withChunkBytes(60)
-                .withService(ShardOptions.DEFAULT.service().withCompactAfterBytes(3_000));
-    }
 
     @Graded(step = "4B", points = 3, runs = 12)
     void groupsThatRestartDuringAMigrationCompleteIt(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, smallChunksAndLogs());
+        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, SMALL_CHUNKS_AND_LOGS);
         cluster.join(1);
         StoreClient client = cluster.retryingClient();
         cluster.writeToAllBuckets(client);
@@ -54,13 +51,8 @@ final class Lab4CrashTests {
                 ShardTriggerEvents.CHUNK_RECEIVED,
                 ShardTriggerEvents.LAST_CHUNK_RECEIVED);
         String event = events.get(trial.random().nextInt(events.size()));
-        long delayMicros = trial.random().nextLong(8 * MS);
-        cluster.injectFault(
-                3_000 * MS,
-                new Effect.When(
-                        event,
-                        trial.random().nextInt(3),
-                        new Fault(delayMicros, 700 * MS, new Effect.Crash(List.of("groups"), 0))));
+        Fault crash = crashOf("groups", trial.random().nextLong(8 * MS), 700 * MS);
+        cluster.injectFault(3_000 * MS, new Effect.When(event, trial.random().nextInt(3), crash));
         cluster.join(2);
         cluster.runMillis(1_500);
         cluster.awaitSettled(Text.of("shard-tests.both-groups-crash", ShardTriggerEvents.describe(event)));
@@ -73,8 +65,7 @@ final class Lab4CrashTests {
     void aNewLeaderCommitsEntriesOfEarlierTermsWithoutAnyRequest(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.runMillis(500);
         cluster.configServers().crashAll();
         cluster.group(2).crashAll();
@@ -102,8 +93,7 @@ final class Lab4CrashTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         // Group 1 executes the command, but the reply is lost.
         // Then the bucket moves, and the client sends the command to group 2.
         cluster.dropRepliesFrom(1, client);
@@ -137,25 +127,15 @@ final class Lab4CrashTests {
         GraderClient<ShardRequest> graderClient = cluster.graderClient(901);
         String key = cluster.keysOf(bucket).skip(3).findFirst().orElseThrow();
         ShardRequest put = graderClient.request(1, command(Operation.PUT, key, "again;"));
-        expectReply(
-                cluster,
-                graderClient,
-                cluster.awaitLeader(2),
-                put,
-                ErrorCode.WRONG_GROUP,
-                Text.of("shard-tests.not-owner"));
+        expectReply(cluster, graderClient, 2, put, ErrorCode.WRONG_GROUP, Text.of("shard-tests.not-owner"));
         cluster.move(bucket, 2);
         cluster.awaitSettled();
-        expectReply(cluster, graderClient, cluster.awaitLeader(2), put, ErrorCode.OK, Text.of("shard-tests.owner-now"));
+        expectReply(cluster, graderClient, 2, put, ErrorCode.OK, Text.of("shard-tests.owner-now"));
+        Optional<Long> group = cluster.groupThatWrote(key, "again;");
+        Text store =
+                group.map(gid -> Text.of("shard-tests.store-of-group", gid)).orElse(Text.of("shard-tests.no-store"));
         cluster.require(
-                cluster.groupThatWrote(key, "again;").equals(Optional.of(2L)),
-                EXACTLY_ONCE,
-                Text.of(
-                        "shard-tests.retry-not-executed",
-                        bucket,
-                        cluster.groupThatWrote(key, "again;")
-                                .map(gid -> Text.of("shard-tests.store-of-group", gid))
-                                .orElse(Text.of("shard-tests.no-store"))));
+                group.equals(Optional.of(2L)), EXACTLY_ONCE, Text.of("shard-tests.retry-not-executed", bucket, store));
     }
 
     /**
@@ -171,8 +151,8 @@ final class Lab4CrashTests {
         cluster.awaitSettled();
         ShardRequest first = graderClient.request(1, command(Operation.APPEND, olderKey, "first;"));
         ShardRequest second = graderClient.request(2, command(Operation.APPEND, newerKey, "second;"));
-        expectReply(cluster, graderClient, cluster.awaitLeader(1), first, ErrorCode.OK, Text.of("shard-tests.owner"));
-        expectReply(cluster, graderClient, cluster.awaitLeader(2), second, ErrorCode.OK, Text.of("shard-tests.owner"));
+        expectReply(cluster, graderClient, 1, first, ErrorCode.OK, Text.of("shard-tests.owner"));
+        expectReply(cluster, graderClient, 2, second, ErrorCode.OK, Text.of("shard-tests.owner"));
         cluster.move(olderBucket, 2);
         cluster.awaitSettled();
         // the oracles report a violation if a command takes effect again
@@ -190,10 +170,11 @@ final class Lab4CrashTests {
     private static void expectReply(
             ShardCluster cluster,
             GraderClient<ShardRequest> graderClient,
-            Address server,
+            long gid,
             ShardRequest request,
             ErrorCode expected,
             Text why) {
+        Address server = cluster.awaitLeader(gid);
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
         cluster.require(
                 reply.filter(each -> each.getError() == expected).isPresent(),
@@ -210,11 +191,10 @@ final class Lab4CrashTests {
 
     @Graded(step = "4B", points = 2, runs = 12)
     void noWriteIsLostWhenLeadersCrashAtCriticalMoments(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, smallChunksAndLogs());
+        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         List<String> events = List.of(
                 ShardTriggerEvents.CONFIG_RECEIVED,
                 ShardTriggerEvents.CHUNK_REQUESTED_OR_CONFIRMED,
@@ -223,16 +203,11 @@ final class Lab4CrashTests {
         long[] delaysMicros = {0, 200, 800, 1_500, 2_500, 4_000};
         for (int round = 0; round < 4; round++) {
             String event = events.get(trial.random().nextInt(events.size()));
-            Fault crash = new Fault(
-                    delaysMicros[trial.random().nextInt(delaysMicros.length)],
-                    500 * MS,
-                    new Effect.Crash(List.of("subject"), 0));
+            Fault crash = crashOf("subject", delaysMicros[trial.random().nextInt(delaysMicros.length)], 500 * MS);
             cluster.injectFault(
                     2_000 * MS, new Effect.When(event, trial.random().nextInt(2), crash));
             PendingResult<KvResult> concurrentAppend = submitRandomAppend(cluster, client, trial);
-            for (int bucket = 0; bucket < 4; bucket++) {
-                cluster.move(bucket, 2 - round % 2);
-            }
+            moveFirstBuckets(cluster, 4, 2 - round % 2);
             cluster.awaitSettled(Text.of("shard-tests.servers-crash", ShardTriggerEvents.describe(event)));
             cluster.await(Duration.ofSeconds(11), concurrentAppend::isDone);
             cluster.appendToAllBuckets(client);
@@ -250,25 +225,17 @@ final class Lab4CrashTests {
 
     @Graded(step = "4B", points = 1, runs = 3)
     void aTransferContinuesWhenThePreviousOwnerRestarts(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, smallChunksAndLogs());
+        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 10, SMALL_CHUNKS_AND_LOGS);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
-        cluster.injectFault(
-                3_000 * MS,
-                new Effect.When(
-                        ShardTriggerEvents.CHUNK_RECEIVED,
-                        trial.random().nextInt(8),
-                        new Fault(
-                                trial.random().nextLong(2 * MS),
-                                3_500 * MS,
-                                new Effect.Crash(List.of(selector(1)), 0))));
+        StoreClient client = clientThatWroteAllBuckets(cluster);
+        int skippedChunks = trial.random().nextInt(8);
+        Fault crash = crashOf(selector(1), trial.random().nextLong(2 * MS), 3_500 * MS);
+        cluster.injectFault(3_000 * MS, new Effect.When(ShardTriggerEvents.CHUNK_RECEIVED, skippedChunks, crash));
         cluster.join(2);
         cluster.leave(1);
         cluster.runMillis(4_000);
         cluster.awaitSettled(Text.of("shard-tests.previous-owner-crashes"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.sends-remaining-chunks"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.sends-remaining-chunks"));
         Lab4MigrationTests.expectBucketsMoved(cluster);
     }
 }

@@ -3,6 +3,12 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.SMALL_CHUNKS_AND_LOGS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.crashOf;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.grpc.MethodDescriptor;
@@ -18,7 +24,6 @@ import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
-import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
@@ -26,8 +31,6 @@ import java.util.List;
 
 /** Tests that previous owners delete the buckets that they have handed over, and nothing else. */
 final class Lab4GarbageTests {
-    /** One millisecond, in microseconds. */
-    private static final long MS = 1_000;
 
     @Graded(step = "4D", points = 3, rules = "4D.6", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
@@ -97,8 +100,7 @@ final class Lab4GarbageTests {
     void pendingDeletionsSurviveCrashesOfLeadersAndGroups(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.fillAllBuckets(client);
         delayDeletes(cluster, 4_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2);
@@ -117,8 +119,7 @@ final class Lab4GarbageTests {
         cluster.group(2).restartAll();
         cluster.runMillis(3_000);
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.first-deletes-lost"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.keeps-own-buckets"));
     }
 
     @Graded(step = "4D", points = 4, rules = "4D.3", runs = 6)
@@ -126,8 +127,7 @@ final class Lab4GarbageTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         fillFirstBuckets(cluster, client, 3);
         boolean onlyDuplicatesAreLate = trial.random().nextBoolean();
         for (int round = 0; round < 3; round++) {
@@ -136,22 +136,17 @@ final class Lab4GarbageTests {
             } else {
                 delayDeletes(cluster, 1_200 * MS, 1_200 * MS);
             }
-            for (int bucket = 0; bucket < 3; bucket++) {
-                cluster.move(bucket, 2);
-            }
+            moveFirstBuckets(cluster, 3, 2);
             cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
             cluster.appendToAllBuckets(client);
-            for (int bucket = 0; bucket < 3; bucket++) {
-                cluster.move(bucket, 1);
-            }
+            moveFirstBuckets(cluster, 3, 1);
             cluster.awaitSettled(Text.of("shard-tests.no-wait-for-deletion"));
             cluster.appendToAllBuckets(client);
             if (trial.random().nextBoolean()) {
                 cluster.move(1, 2); // group 1 loses the bucket again before the first Delete arrives
             }
             cluster.runMillis(2_000);
-            cluster.appendToAllBuckets(client);
-            cluster.expectAllWrites(client, Text.of("shard-tests.one-handover-only"));
+            appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.one-handover-only"));
             cluster.move(1, 1);
         }
         cluster.awaitSettled();
@@ -185,8 +180,7 @@ final class Lab4GarbageTests {
     void aPreviousOwnerThatIsDownDoesNotBlockOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.fillAllBuckets(client);
         delayDeletes(cluster, 3_000 * MS, 600_000 * MS); // these Deletes do not arrive before the end of the run
         cluster.join(2, 3);
@@ -214,14 +208,11 @@ final class Lab4GarbageTests {
 
     @Graded(step = "4D", points = 2, rules = "4D.1", runs = 10)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
-        ShardOptions options = ShardOptions.DEFAULT
-                .withChunkBytes(60)
-                .withService(ShardOptions.DEFAULT.service().withCompactAfterBytes(3_000));
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, options);
+
+        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         fillFirstBuckets(cluster, client, 4);
         long[] delaysMicros = {0, 200, 800, 1_500, 3_000};
         for (int round = 0; round < 4; round++) {
@@ -230,15 +221,10 @@ final class Lab4GarbageTests {
             long delayMicros = delaysMicros[trial.random().nextInt(delaysMicros.length)];
             // the new owner crashes in the first two rounds, and the previous owner crashes in the last two
             String group = ShardCluster.selector(round == 0 || round == 3 ? 2 : 1);
+            Fault crash = crashOf(group, delayMicros, 600 * MS);
             cluster.injectFault(
-                    3_000 * MS,
-                    new Effect.When(
-                            event,
-                            trial.random().nextInt(3),
-                            new Fault(delayMicros, 600 * MS, new Effect.Crash(List.of(group), 0))));
-            for (int bucket = 0; bucket < 4; bucket++) {
-                cluster.move(bucket, 2 - round % 2);
-            }
+                    3_000 * MS, new Effect.When(event, trial.random().nextInt(3), crash));
+            moveFirstBuckets(cluster, 4, 2 - round % 2);
             cluster.awaitSettled(Text.of("shard-tests.groups-crash", ShardTriggerEvents.describe(event)));
             cluster.appendToAllBuckets(client);
         }

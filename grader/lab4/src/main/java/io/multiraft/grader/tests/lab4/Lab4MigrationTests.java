@@ -7,6 +7,11 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.config.ConfigCommands;
@@ -32,8 +37,6 @@ import java.util.TreeSet;
 
 /** Tests that buckets move between groups with all of their data, for different sequences of configurations. */
 final class Lab4MigrationTests {
-    /** One millisecond, in microseconds. */
-    private static final long MS = 1_000;
 
     /** 30 chunks must arrive within this time. They would take 3 s if a leader requested only one chunk per poll. */
     private static final Duration CHUNKS_TIMEOUT = Duration.ofSeconds(2);
@@ -45,17 +48,14 @@ final class Lab4MigrationTests {
     void aJoiningGroupReceivesBucketsAndALeavingGroupHandsThemOver(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.join(2);
         cluster.awaitSettled();
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
         cluster.leave(1);
         cluster.awaitSettled();
         cluster.group(1).crashAll();
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.previous-owner-not-needed"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.previous-owner-not-needed"));
         expectBucketsMoved(cluster);
     }
 
@@ -69,8 +69,7 @@ final class Lab4MigrationTests {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 3, ShardOptions.DEFAULT.withChunkBytes(60));
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         List<String> keys = cluster.keysOf(1).limit(30).toList();
         for (String key : keys) {
             // one value exceeds the maximum size of a chunk
@@ -99,8 +98,7 @@ final class Lab4MigrationTests {
     void twoGroupsCanExchangeBucketsWithoutWaitingForEachOther(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         int firstBucket = cluster.bucketsOf(1).get(0);
         int secondBucket = cluster.bucketsOf(2).get(0);
         for (int round = 0; round < 3; round++) {
@@ -112,8 +110,7 @@ final class Lab4MigrationTests {
             cluster.runMillis(trial.random().nextInt(600));
             cluster.reconnectToConfigServers(lagging);
             cluster.awaitSettled(Text.of("shard-tests.sends-while-waiting"));
-            cluster.appendToAllBuckets(client);
-            cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+            appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
         }
         expectBucketsMoved(cluster);
     }
@@ -123,8 +120,7 @@ final class Lab4MigrationTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         Address leader = cluster.awaitLeader(1);
         for (int node : cluster.group(1).others(cluster.group(1).awaitLeader())) {
             // commits are slow, so that many commands follow the configuration in the log before it is applied
@@ -204,8 +200,7 @@ final class Lab4MigrationTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
         cluster.joinWithoutRebalance(2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         String key = cluster.keyOf(5);
         long delayMicros = trial.random().nextLong(2_500 * MS, 4_000 * MS);
         cluster.disconnectFromConfigServers(2); // so that group 1 has a frozen copy when it receives the first Pull
@@ -236,8 +231,7 @@ final class Lab4MigrationTests {
     void noDataIsLostWhenAllGroupsLeave(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1, 2);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.leave(1, 2);
         for (long gid = 1; gid <= 2; gid++) {
             cluster.require(
@@ -247,9 +241,7 @@ final class Lab4MigrationTests {
         }
         StoreClient waitingClient = cluster.client();
         String key = cluster.keyOf(trial.random().nextInt(10));
-        String value = cluster.uniqueValue(key);
-        PendingResult<KvResult> append = waitingClient.submit(command(Operation.APPEND, key, value));
-        cluster.recordAppend(key, value);
+        PendingResult<KvResult> append = submitAppend(cluster, waitingClient, key);
         cluster.runMillis(800);
         cluster.require(
                 !append.isDone(),
@@ -262,8 +254,7 @@ final class Lab4MigrationTests {
         cluster.join(3);
         cluster.awaitSettled(Text.of("shard-tests.last-owners-keep"));
         cluster.await(Duration.ofSeconds(10), append::isDone);
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.third-receives-all"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.third-receives-all"));
         cluster.leave(3);
         cluster.join(3);
         cluster.awaitSettled(Text.of("shard-tests.third-still-has-all"));
@@ -271,8 +262,7 @@ final class Lab4MigrationTests {
         cluster.leave(3);
         cluster.join(2, 1);
         cluster.awaitSettled(Text.of("shard-tests.last-owner-keeps"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.third-hands-over-all"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.third-hands-over-all"));
         expectBucketsMoved(cluster);
     }
 
@@ -282,8 +272,7 @@ final class Lab4MigrationTests {
                 ShardOptions.DEFAULT.withService(ShardOptions.DEFAULT.service().withCompactAfterBytes(1_500));
         ShardCluster cluster = trial.cluster(List.of(1L, 2L, 3L), 10, options);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         int[] crashedServerByGid = new int[4];
         for (int gid = 1; gid <= 3; gid++) {
             crashedServerByGid[gid] = 1 + trial.random().nextInt(3);
@@ -302,8 +291,7 @@ final class Lab4MigrationTests {
         }
         cluster.leave(1);
         cluster.awaitSettled(Text.of("shard-tests.majority-runs"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.majority-ran"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.majority-ran"));
         expectBucketsMoved(cluster);
     }
 
@@ -311,8 +299,7 @@ final class Lab4MigrationTests {
     void groupsCatchUpOnMoreThanAHundredConfigurations(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(700L, 5_000_000_001L), 10, ShardOptions.DEFAULT);
         cluster.join(700, 5_000_000_001L);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.gids().forEach(cluster::disconnectFromConfigServers);
         long firstOwner = cluster.ownerOf(0);
         for (int number = 0; number < 140 || cluster.ownerOf(0) == firstOwner; number++) {
@@ -323,8 +310,7 @@ final class Lab4MigrationTests {
         cluster.gids().forEach(cluster::reconnectToConfigServers);
         cluster.require(
                 cluster.isSettledWithin(Duration.ofSeconds(60)), LIVENESS, Text.of("shard-tests.not-caught-up"));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.configs-in-order"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.configs-in-order"));
         expectBucketsMoved(cluster);
     }
 
@@ -332,8 +318,7 @@ final class Lab4MigrationTests {
     void leadersLimitTheRateOfPollsAndRetries(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.joinWithoutRebalance(2);
         cluster.awaitSettled();
         long pollsBefore = countPolls(cluster);
@@ -347,9 +332,7 @@ final class Lab4MigrationTests {
                 RPC_BUDGET,
                 Text.of("shard-tests.idle-groups-busy", polls, idleTransferRequests));
         cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
-        for (int bucket = 0; bucket < 3; bucket++) {
-            cluster.move(bucket, 2);
-        }
+        moveFirstBuckets(cluster, 3, 2);
         long before = countTransferRequests(cluster);
         cluster.runMillis(4_000);
         long transferRequests = countTransferRequests(cluster) - before;

@@ -6,8 +6,12 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 import static io.multiraft.kv.KvCommands.command;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
@@ -49,18 +53,17 @@ final class Lab4RoutingTests {
     /** In 2 s, a client with a backoff of 30 ms makes 67 attempts; each may go to all three servers of a group. */
     private static final int MAX_RETRIES_IN_2_S = 200;
 
-    private static List<Long> chooseGids(ShardTrial trial) {
-        return trial.random().nextBoolean() ? List.of(1L, 2L, 3L) : List.of(200L, 201L, 5_000_000_000L);
-    }
-
-    private static long[] allGids(ShardCluster cluster) {
-        return cluster.gids().stream().mapToLong(Long::longValue).toArray();
+    /** Three groups that have joined; in some runs, their gids are large. */
+    private static ShardCluster threeJoinedGroups(ShardTrial trial) {
+        List<Long> gids = trial.random().nextBoolean() ? List.of(1L, 2L, 3L) : List.of(200L, 201L, 5_000_000_000L);
+        ShardCluster cluster = trial.cluster(gids, 10, ShardOptions.DEFAULT);
+        cluster.join(Longs.toArray(gids));
+        return cluster;
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.8", runs = 4)
     void eachCommandIsExecutedByTheGroupThatOwnsItsBucket(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(chooseGids(trial), 10, ShardOptions.DEFAULT);
-        cluster.join(allGids(cluster));
+        ShardCluster cluster = threeJoinedGroups(trial);
         StoreClient client = cluster.client();
         for (int bucket = 0; bucket < 10; bucket++) {
             String key = cluster.keyOf(bucket);
@@ -69,14 +72,11 @@ final class Lab4RoutingTests {
             client.expectValue(key, value, LINEARIZABILITY, Text.of("shard-tests.just-written"));
             Optional<Long> group = cluster.groupThatWrote(key, value);
             long owner = cluster.ownerOf(bucket);
+            Text executor = group.map(gid -> Text.of("shard.group", gid)).orElse(Text.of("shard-tests.no-store"));
             cluster.require(
                     group.equals(Optional.of(owner)),
                     SINGLE_OWNER,
-                    Text.of(
-                            "shard-tests.wrong-executor",
-                            bucket,
-                            owner,
-                            group.map(gid -> Text.of("shard.group", gid)).orElse(Text.of("shard-tests.no-store"))));
+                    Text.of("shard-tests.wrong-executor", bucket, owner, executor));
         }
         cluster.writeToAllBuckets(client);
         cluster.appendToAllBuckets(client);
@@ -87,62 +87,49 @@ final class Lab4RoutingTests {
     @Graded(step = "4A", points = 2, rules = "4A.3 4A.5", runs = 3)
     void aServerRejectsCommandsOnBucketsThatItsGroupDoesNotOwn(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
-        GraderClient<ShardRequest> graderClient = cluster.graderClient(77);
-        String keyBeforeJoin = cluster.keyOf(4);
-        expectWrongGroup(
-                cluster,
-                graderClient,
-                cluster.awaitLeader(1),
-                graderClient.request(1, command(Operation.PUT, keyBeforeJoin, "early;")));
+        GraderClient<ShardRequest> client = cluster.graderClient(77);
+        ShardRequest beforeJoin = client.request(1, command(Operation.PUT, cluster.keyOf(4), "early;"));
+        expectWrongGroup(cluster, client, cluster.awaitLeader(1), beforeJoin);
         cluster.join(1, 2);
         cluster.awaitSettled();
+
         long sequence = 1;
         for (long gid = 1; gid <= 2; gid++) {
             long owner = 3 - gid;
             String key = cluster.keyOf(cluster.bucketsOf(owner).get(0));
             Address other = cluster.awaitLeader(gid);
             String value = "right" + gid + ";";
-            ShardRequest put = graderClient.request(++sequence, command(Operation.PUT, key, value));
+            ShardRequest put = client.request(++sequence, command(Operation.PUT, key, value));
             // the version that a client sends says nothing about ownership
-            ShardRequest withHighVersion =
-                    put.toBuilder().setConfigVersion(1L << 40).build();
-            expectWrongGroup(cluster, graderClient, other, withHighVersion);
-            expectWrongGroup(
-                    cluster,
-                    graderClient,
-                    other,
-                    put.toBuilder().setConfigVersion(0).build());
-            expectExecuted(cluster, graderClient, cluster.awaitLeader(owner), put);
-            expectWrongGroup(
-                    cluster, graderClient, other, graderClient.request(++sequence, command(Operation.GET, key, "")));
-            expectWrongGroup(
-                    cluster, graderClient, other, graderClient.request(++sequence, command(Operation.DELETE, key, "")));
-            KvReply found = expectExecuted(
-                    cluster,
-                    graderClient,
-                    cluster.awaitLeader(owner),
-                    graderClient.request(++sequence, command(Operation.GET, key, "")));
-            cluster.require(
-                    found.getValue().toStringUtf8().equals(value),
-                    SINGLE_OWNER,
-                    Text.of(
-                            "shard-tests.value-changed",
-                            key,
-                            owner,
-                            found.getValue().toStringUtf8()));
+            for (long version : List.of(1L << 40, 0L)) {
+                expectWrongGroup(
+                        cluster,
+                        client,
+                        other,
+                        put.toBuilder().setConfigVersion(version).build());
+            }
+            expectExecuted(cluster, client, cluster.awaitLeader(owner), put);
+            expectWrongGroup(cluster, client, other, client.request(++sequence, command(Operation.GET, key, "")));
+            expectWrongGroup(cluster, client, other, client.request(++sequence, command(Operation.DELETE, key, "")));
+            ShardRequest get = client.request(++sequence, command(Operation.GET, key, ""));
+            String found = expectExecuted(cluster, client, cluster.awaitLeader(owner), get)
+                    .getValue()
+                    .toStringUtf8();
+            cluster.require(found.equals(value), SINGLE_OWNER, Text.of("shard-tests.value-changed", key, owner, found));
         }
     }
 
     private static void expectWrongGroup(
             ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
+        int bucket = cluster.bucketOf(request.getCommand().getKey());
         cluster.require(
                 reply.map(KvReply::getError).equals(Optional.of(ErrorCode.WRONG_GROUP)),
                 SINGLE_OWNER,
                 Text.of(
                         "shard-tests.not-rejected",
                         server,
-                        cluster.bucketOf(request.getCommand().getKey()),
+                        bucket,
                         request.getCommand().getOperation(),
                         errorOf(reply)));
     }
@@ -155,13 +142,14 @@ final class Lab4RoutingTests {
     private static KvReply expectExecuted(
             ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
         Optional<KvReply> reply = cluster.call(graderClient, server, request);
+        int bucket = cluster.bucketOf(request.getCommand().getKey());
         cluster.require(
                 reply.map(KvReply::getError).equals(Optional.of(ErrorCode.OK)),
                 LIVENESS,
                 Text.of(
                         "shard-tests.not-executed",
                         server,
-                        cluster.bucketOf(request.getCommand().getKey()),
+                        bucket,
                         request.getCommand().getOperation(),
                         errorOf(reply)));
         return reply.orElseThrow();
@@ -210,10 +198,8 @@ final class Lab4RoutingTests {
 
     @Graded(step = "4A", points = 2, rules = "4A.12 4A.13", runs = 3)
     void aClientFindsTheLeaderOfEachGroupAndItsSuccessor(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(chooseGids(trial), 10, ShardOptions.DEFAULT);
-        cluster.join(allGids(cluster));
-        StoreClient client = cluster.client();
-        cluster.writeToAllBuckets(client);
+        ShardCluster cluster = threeJoinedGroups(trial);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
         long before = cluster.countRequests(message -> message.from().equals(client.address()));
         int commands = 0;
         for (int round = 0; round < 3; round++) {
@@ -233,8 +219,7 @@ final class Lab4RoutingTests {
         cluster.configServers().crashAll();
         cluster.gids()
                 .forEach(gid -> cluster.group(gid).crash(cluster.group(gid).awaitLeader()));
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.no-config-needed"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.no-config-needed"));
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.15 4A.16", runs = 3)
@@ -307,14 +292,11 @@ final class Lab4RoutingTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
         StoreClient client = cluster.client();
-        StoreClient other = cluster.client();
-        cluster.writeToAllBuckets(client);
+        StoreClient other = clientThatWroteAllBuckets(cluster);
         int bucket = cluster.bucketsOf(2).get(0);
         cluster.dropRepliesFrom(2, client);
         String key = cluster.keyOf(bucket);
-        String value = cluster.uniqueValue(key);
-        PendingResult<KvResult> append = client.submit(command(Operation.APPEND, key, value));
-        cluster.recordAppend(key, value);
+        PendingResult<KvResult> append = submitAppend(cluster, client, key);
         cluster.runMillis(3_000);
         cluster.healNetwork();
         cluster.await(Duration.ofSeconds(8), append::isDone);
@@ -409,7 +391,6 @@ final class Lab4RoutingTests {
         cluster.runMillis(1_000);
         cluster.group(1).restartAll();
         cluster.group(2).restartAll();
-        cluster.appendToAllBuckets(client);
-        cluster.expectAllWrites(client, Text.of("shard-tests.config-stored"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.config-stored"));
     }
 }
