@@ -292,7 +292,8 @@ final class Lab4RoutingTests {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1, 2);
         StoreClient client = cluster.client();
-        StoreClient other = clientThatWroteAllBuckets(cluster);
+        StoreClient other = cluster.client();
+        cluster.writeToAllBuckets(client);
         int bucket = cluster.bucketsOf(2).get(0);
         cluster.dropRepliesFrom(2, client);
         String key = cluster.keyOf(bucket);
