@@ -29,8 +29,7 @@ import java.util.stream.Stream;
  * @param classSchedules default number of random runs for each submission of a class
  * @param table the whole file
  */
-public record LabDescription(
-        String name, String handout, List<Layer> layers, long classSchedules, JsonNode table) {
+public record LabDescription(String name, String handout, List<Layer> layers, long classSchedules, JsonNode table) {
 
     /** All labs on the class path, in the order in which students do them. */
     public static final List<LabDescription> ALL = findAll();
