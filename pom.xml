@@ -43,6 +43,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- where a module builds to; the launcher has an output folder of its own -->
     <lab.build.directory>target</lab.build.directory>
+    <!-- The tests of most modules end before the optimising compiler pays off. -->
+    <lab.test.jit>-XX:TieredStopAtLevel=1</lab.test.jit>
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
     <!-- the version that this gRPC is built with -->
@@ -395,7 +397,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djqwik.database=</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database=</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>

@@ -281,10 +281,13 @@
                 <include>**/*IT.java</include>
               </includes>
               <argLine>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <!-- Many of these tests wait for real servers. -->
+              <forkCount>3</forkCount>
+              <runOrder>alphabetical</runOrder>
               <trimStackTrace>false</trimStackTrace>
               <systemPropertyVariables>
                 <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
-                <lab.target>${project.build.directory}</lab.target>
+                <lab.copy>${project.build.directory}/home-${surefire.forkNumber}</lab.copy>
                 <lab.package>${project.basedir}/../target/multi-raft-labs-${project.version}.zip</lab.package>
               </systemPropertyVariables>
             </configuration>

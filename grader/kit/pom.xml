@@ -12,6 +12,10 @@
   <artifactId>grader-kit</artifactId>
   <name>Grader: test kit</name>
 
+  <properties>
+    <lab.test.jit>-XX:TieredStopAtLevel=4</lab.test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -53,4 +53,17 @@
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- ToyTests is not a test of this module, but its input. -->
+          <includes>**/*Test.java</includes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

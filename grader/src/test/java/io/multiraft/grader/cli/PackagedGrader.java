@@ -1,22 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Lets the processes that tests start run the packaged jar, as {@code ./lab} does. Only then can they use its archive of
- * classes, without which each needs about three times as long to start.
+ * Prepares a JVM of the integration tests. The processes that they start run the packaged jar, because only then can
+ * they use its archive of classes. Several such JVMs run at a time, so each gets its own copy of the repository, in
+ * which commands keep their progress and failures.
  */
 public final class PackagedGrader implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
-        String target = System.getProperty("lab.target");
-        if (target != null) {
-            System.setProperty(
-                    "java.class.path",
-                    new File(target, "grader.jar") + File.pathSeparator + new File(target, "test-classes"));
+        String copy = System.getProperty("lab.copy");
+        if (copy == null || copy.equals(System.getProperty("lab.home"))) {
+            return;
+        }
+        Path home = Path.of(copy);
+        try {
+            if (Files.exists(home)) {
+                MoreFiles.deleteRecursively(home, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+            copy(Path.of(System.getProperty("lab.home")), home);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        System.setProperty("lab.home", copy);
+        System.setProperty(
+                "java.class.path",
+                home.resolveSibling("grader.jar") + File.pathSeparator + home.resolveSibling("test-classes"));
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+        if (Files.isDirectory(from)) {
+            for (String name :
+                    from.toFile().list((folder, name) -> !name.matches("target|node_modules|\\.git|\\.lab"))) {
+                copy(from.resolve(name), to.resolve(name));
+            }
         }
     }
 }

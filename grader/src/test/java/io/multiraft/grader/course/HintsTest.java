@@ -3,10 +3,12 @@ package io.multiraft.grader.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.config.ConfigReplies;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.docs.GraderSources;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Catalogue;
@@ -87,6 +89,15 @@ class HintsTest {
                 .hasSize(ALL.size() * Hint.LEVELS);
     }
 
+    private static boolean isGiven(String method) {
+        String[] typeAndName = method.split("\\.", 2);
+        return Stream.of(Layer.values())
+                .flatMap(layer ->
+                        FileAccess.filesIn(GraderSources.HOME.resolve(layer.module() + "/src/main/java")).stream())
+                .filter(file -> file.endsWith(typeAndName[0] + ".java"))
+                .anyMatch(file -> TextFile.read(file).contains(" " + typeAndName[1] + "("));
+    }
+
     @Test
     void allMethodsMentionedInHintsExist() {
         ALL.stream()
@@ -97,11 +108,10 @@ class HintsTest {
                         hint.check()))
                 .flatMap(text -> METHOD.matcher(text.toString()).results())
                 .map(MatchResult::group)
-                .filter(method -> Stream.of(ConfigReplies.class.getMethods())
-                        .noneMatch(given -> method.equals("ConfigReplies." + given.getName())))
                 .distinct()
-                .forEach(method -> assertThat(SourceMethods.locate(GraderSources.HOME, method))
+                .forEach(method -> assertThat(
+                                SourceMethods.locate(GraderSources.HOME, method).isPresent() || isGiven(method))
                         .as(method)
-                        .isPresent());
+                        .isTrue());
     }
 }

@@ -39,6 +39,7 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
         try {
             return Collections.list(LabDescription.class.getClassLoader().getResources(resource)).stream()
                     .map(file -> of(readToml(file)))
+                    .distinct() // a module can be on the class path twice
                     .sorted(Comparator.comparing(LabDescription::name))
                     .toList();
         } catch (IOException e) {
