@@ -29,7 +29,7 @@ class IdeFilesTest {
     private static List<IdeCommand> commands() {
         return Stream.concat(
                         Stream.of(new IdeCommand("Watch the current step", "watch")),
-                        LabStep.ALL.stream()
+                        LabStep.REQUIRED.stream()
                                 .map(step -> new IdeCommand("Grade " + step.name(), "grade " + step.name())))
                 .toList();
     }
