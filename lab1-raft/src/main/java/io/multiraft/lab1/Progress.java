@@ -79,4 +79,10 @@ final class Progress {
     void endSnapshot() {
         // TODO 1D
     }
+
+    /** Whether the follower has left the group, so that its late replies must be ignored (optional step 1G). */
+    boolean isRemoved() {
+        // TODO 1G
+        return false;
+    }
 }

@@ -10,6 +10,9 @@ import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.TodoException;
+import io.multiraft.raft.ChangeResult;
+import io.multiraft.raft.MemberChange;
+import io.multiraft.raft.Members;
 import io.multiraft.raft.Proposal;
 import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftConfig;
@@ -50,12 +53,13 @@ final class RaftNode implements Raft {
     /** A leader may send AppendEntries before the entries are on its own disk (Raft dissertation, section 10.2.1). */
     private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.withoutDurabilityBarrier();
 
-    private final RaftConfig config;
+    private RaftConfig config;
     private final RaftOptions options;
     private final StateMachine stateMachine;
     private final RoleListener roleListener;
     private NodeContext context;
     private List<Address> peers;
+    private OptionalSteps optional;
 
     // ==== State ======================================================================================================
 
@@ -101,6 +105,7 @@ final class RaftNode implements Raft {
         services.handle(RaftServiceGrpc.getRequestVoteMethod(), this::requestVote);
         services.handle(RaftServiceGrpc.getAppendEntriesMethod(), this::appendEntries);
         services.handle(RaftServiceGrpc.getInstallSnapshotMethod(), this::installSnapshot);
+        optional = new OptionalSteps(this, context, config, services);
         recover();
         resetElectionTimer();
     }
@@ -313,5 +318,37 @@ final class RaftNode implements Raft {
     /** Sends the next chunk or, if the follower needs no more chunks, the entries after the snapshot. */
     void handleInstallSnapshotReply(Progress follower, InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
         throw new TodoException("1D", "send the next chunk, or the entries after the snapshot");
+    }
+
+    // ==== Connections to the optional steps 1E to 1G; steps 1A to 1D need none of them ===============================
+
+    /** The task of the election timer from step 1E on. */
+    void electionTimeout() {
+        if (optional.membership.mayCampaign() && !optional.preVote.begin()) {
+            startElection();
+        }
+    }
+
+    @Override
+    public ChangeResult transferLeadership(Address target) {
+        return optional.transfer.begin(target);
+    }
+
+    @Override
+    public ChangeResult changeMembers(MemberChange change) {
+        return optional.membership.change(change, optional.transfer.target().isPresent());
+    }
+
+    @Override
+    public Optional<Members> members() {
+        return optional.membership.members();
+    }
+
+    RoleState role() {
+        return role;
+    }
+
+    RaftLog log() {
+        return log;
     }
 }

@@ -2,7 +2,10 @@
 package io.multiraft.raft;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.node.Address;
 import io.multiraft.node.Node;
+import io.multiraft.node.TodoException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -39,4 +42,22 @@ public interface Raft extends Node {
      * @param onResult called at most once, during this call or in a later event
      */
     void readIndex(Consumer<ReadIndex> onResult);
+
+    /** Begins to make {@code target} the leader (Raft dissertation, section 3.10). Implemented in optional step 1F. */
+    default ChangeResult transferLeadership(Address target) {
+        throw new TodoException("1F", "begin to hand the leadership over to the target");
+    }
+
+    /** Appends an entry that changes the members (Raft dissertation, chapter 4). Implemented in optional step 1G. */
+    default ChangeResult changeMembers(MemberChange change) {
+        throw new TodoException("1G", "append an entry with the new members, if the change is safe now");
+    }
+
+    /**
+     * The latest members in this server's log, committed or not; those of {@link RaftConfig} if they have never
+     * changed. Empty unless optional step 1G is implemented.
+     */
+    default Optional<Members> members() {
+        return Optional.empty();
+    }
 }

@@ -5,9 +5,10 @@ import io.multiraft.node.Address;
 import java.util.List;
 
 /**
- * The configuration of a Raft group. Membership does not change.
+ * The configuration with which a server of a Raft group starts.
  *
- * @param members the addresses of all servers, including this one ({@link io.multiraft.node.NodeContext#self})
+ * @param members the addresses of all servers, including this one ({@link io.multiraft.node.NodeContext#self}). In
+ *     optional step 1G, they are the voters until the log names others, and a server that joins is not among them
  * @param options timeouts and size limits
  */
 public record RaftConfig(List<Address> members, RaftOptions options) {

@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param maxCommandBytes maximum size of a command; longer commands are rejected
  * @param batchProposals whether a leader should send commands that arrive at the same time in one request. This is
  *     an optimisation for real servers, and implementations may ignore it
+ * @param preVote whether servers use pre-vote and check-quorum. Implementations without optional step 1E ignore it
  */
 public record RaftOptions(
         Duration heartbeatInterval,
@@ -23,7 +24,8 @@ public record RaftOptions(
         Duration electionTimeoutMax,
         int maxPayloadBytes,
         int maxCommandBytes,
-        boolean batchProposals) {
+        boolean batchProposals,
+        boolean preVote) {
 
     /** Heartbeats every 50 ms, election timeouts from 200 to 400 ms, payloads up to 512 KiB, commands up to 768 KiB. */
     public static final RaftOptions DEFAULT = new RaftOptions(
@@ -41,7 +43,25 @@ public record RaftOptions(
         }
     }
 
-    /** Options without {@link #batchProposals}. */
+    /** Options without {@link #preVote}. */
+    public RaftOptions(
+            Duration heartbeatInterval,
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            int maxPayloadBytes,
+            int maxCommandBytes,
+            boolean batchProposals) {
+        this(
+                heartbeatInterval,
+                electionTimeoutMin,
+                electionTimeoutMax,
+                maxPayloadBytes,
+                maxCommandBytes,
+                batchProposals,
+                false);
+    }
+
+    /** Options without {@link #batchProposals} and {@link #preVote}. */
     public RaftOptions(
             Duration heartbeatInterval,
             Duration electionTimeoutMin,
@@ -59,18 +79,43 @@ public record RaftOptions(
                 interval.multipliedBy(8),
                 maxPayloadBytes,
                 maxCommandBytes,
-                batchProposals);
+                batchProposals,
+                preVote);
     }
 
     /** These options with another {@code maxPayloadBytes}; tests use a small one to get many messages. */
     public RaftOptions withMaxPayloadBytes(int bytes) {
         return new RaftOptions(
-                heartbeatInterval, electionTimeoutMin, electionTimeoutMax, bytes, maxCommandBytes, batchProposals);
+                heartbeatInterval,
+                electionTimeoutMin,
+                electionTimeoutMax,
+                bytes,
+                maxCommandBytes,
+                batchProposals,
+                preVote);
     }
 
     /** These options with {@code batchProposals}. */
     public RaftOptions withBatchedProposals() {
         return new RaftOptions(
-                heartbeatInterval, electionTimeoutMin, electionTimeoutMax, maxPayloadBytes, maxCommandBytes, true);
+                heartbeatInterval,
+                electionTimeoutMin,
+                electionTimeoutMax,
+                maxPayloadBytes,
+                maxCommandBytes,
+                true,
+                preVote);
+    }
+
+    /** These options with {@code preVote}. */
+    public RaftOptions withPreVote() {
+        return new RaftOptions(
+                heartbeatInterval,
+                electionTimeoutMin,
+                electionTimeoutMax,
+                maxPayloadBytes,
+                maxCommandBytes,
+                batchProposals,
+                true);
     }
 }

@@ -38,8 +38,14 @@ final class PendingReads {
     private final Map<Address, Long> confirmedRounds = new TreeMap<>();
 
     // endregion
+    /** The followers that count for a majority. Only optional step 1G changes them, and whether the leader counts. */
+    private List<Address> voters;
+
+    private boolean leaderVotes = true;
+
     /** The state after an election; {@code peers} are the other servers of the group. */
     PendingReads(List<Address> peers) {
+        voters = peers;
         // region 2D |
         peers.forEach(peer -> confirmedRounds.put(peer, 0L));
         // endregion
@@ -93,8 +99,9 @@ final class PendingReads {
         if (currentRound.isEmpty()) {
             return;
         }
-        LongStream others = confirmedRounds.values().stream().mapToLong(Long::longValue);
-        long[] rounds = LongStream.concat(LongStream.of(round), others).toArray();
+        LongStream others = voters.stream().mapToLong(voter -> confirmedRounds.getOrDefault(voter, 0L));
+        long[] rounds = LongStream.concat(leaderVotes ? LongStream.of(round) : LongStream.empty(), others)
+                .toArray();
         if (Quorum.reachedByMajority(rounds) == round) {
             List<Consumer<ReadIndex>> completed = currentRound;
             currentRound = List.of();
@@ -112,6 +119,14 @@ final class PendingReads {
         currentRound = List.of();
         waiting = new ArrayList<>();
         failed.forEach(onResult -> onResult.accept(new ReadIndex.NotLeader(leaderHint)));
+        // endregion
+    }
+
+    /** From now on, a majority of {@code newVoters} confirms a round. Needed only together with optional step 1G. */
+    void setVoters(List<Address> newVoters, Address self) {
+        // region 1G |
+        voters = newVoters.stream().filter(voter -> !voter.equals(self)).toList();
+        leaderVotes = newVoters.contains(self);
         // endregion
     }
 }

@@ -49,6 +49,10 @@ final class Progress {
     private boolean catchingUp;
 
     // endregion
+    // region 1G
+    private boolean removed;
+
+    // endregion
     /** The state after an election; {@code lastIndex} is the index of the last entry in the leader's log. */
     Progress(Address peer, long lastIndex) {
         this.peer = peer;
@@ -174,5 +178,20 @@ final class Progress {
                 snapshotSender.map(SnapshotSender::lastIncludedIndex).orElse(0L));
         return catchingUp && covered >= compactedIndex ? covered : Long.MAX_VALUE;
     }
+
     // endregion
+    // region 1G
+    /** Records that the follower has left the group. If it joins again, it gets a new object. */
+    void remove() {
+        removed = true;
+        endSnapshot();
+    }
+
+    // endregion
+    /** Whether the follower has left the group, so that its late replies must be ignored (optional step 1G). */
+    boolean isRemoved() {
+        // region 1G | return false;
+        return removed;
+        // endregion
+    }
 }

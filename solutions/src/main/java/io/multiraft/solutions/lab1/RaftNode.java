@@ -6,6 +6,9 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
+import io.multiraft.raft.ChangeResult;
+import io.multiraft.raft.MemberChange;
+import io.multiraft.raft.Members;
 import io.multiraft.raft.Proposal;
 import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftConfig;
@@ -58,12 +61,13 @@ final class RaftNode implements Raft {
     /** A leader may send AppendEntries before the entries are on its own disk (Raft dissertation, section 10.2.1). */
     private static final CallOptions BEFORE_FSYNC = CallOptions.DEFAULT.withoutDurabilityBarrier();
 
-    private final RaftConfig config;
+    private RaftConfig config;
     private final RaftOptions options;
     private final StateMachine stateMachine;
     private final RoleListener roleListener;
     private NodeContext context;
     private List<Address> peers;
+    private OptionalSteps optional;
 
     // ==== State ======================================================================================================
 
@@ -115,6 +119,7 @@ final class RaftNode implements Raft {
         services.handle(RaftServiceGrpc.getRequestVoteMethod(), this::requestVote);
         services.handle(RaftServiceGrpc.getAppendEntriesMethod(), this::appendEntries);
         services.handle(RaftServiceGrpc.getInstallSnapshotMethod(), this::installSnapshot);
+        optional = new OptionalSteps(this, context, config, services);
         recover();
         resetElectionTimer();
     }
@@ -147,6 +152,9 @@ final class RaftNode implements Raft {
 
     RequestVoteReply requestVote(RequestVoteRequest request) {
         // region 1A | throw new TodoException("1A", "reply to RequestVote: vote for one candidate per term");
+        if (optional.preVote.ignores(request)) { // 1E
+            return rejectVote(new Address(request.getCandidate()), "the leader is alive");
+        }
         observeTerm(request.getTerm());
         Address candidate = new Address(request.getCandidate());
         // RequestVote 1: reply false if the request's term is older (§5.1)
@@ -244,6 +252,7 @@ final class RaftNode implements Raft {
     private void append(List<LogEntry> entries) {
         persistent.saveEntries(log.lastIndex() + 1, entries);
         entries.forEach(log::append);
+        optional.membership.entriesAppended(entries); // 1G
     }
 
     /**
@@ -273,6 +282,7 @@ final class RaftNode implements Raft {
         // InstallSnapshot 2 to 5: save the chunks in order (deviation: offsets count records, not bytes)
         if (!done && snapshotReceiver.addChunkAndCheckComplete(request)) {
             restoreFromSnapshot(request.getLastIncludedIndex(), request.getLastIncludedTerm());
+            optional.membership.snapshotInstalled(request); // 1G
             done = true;
         }
         return Replies.installSnapshot(currentTerm, snapshotReceiver.nextOffset(), done);
@@ -371,6 +381,7 @@ final class RaftNode implements Raft {
         }
         if (role instanceof Follower) {
             role = new Follower(Optional.of(leader));
+            optional.preVote.heardFromLeader(); // 1E
         }
         resetElectionTimer();
         // endregion
@@ -383,7 +394,7 @@ final class RaftNode implements Raft {
         long max = options.electionTimeoutMax().toNanos();
         Duration timeout = Duration.ofNanos(context.random().nextLong(min, max));
         // Followers 2, Candidates 4: if the election timeout elapses, start an election
-        context.setTimer(ELECTION_TIMER, timeout, this::startElection);
+        context.setTimer(ELECTION_TIMER, timeout, this::electionTimeout);
         // endregion
     }
 
@@ -413,6 +424,7 @@ final class RaftNode implements Raft {
                 .setCandidate(context.self().text())
                 .setLastLogIndex(log.lastIndex())
                 .setLastLogTerm(log.lastTerm())
+                .setLeadershipTransfer(optional.transfer.hasRequested(currentTerm)) // 1F
                 .build();
         for (Address peer : peers) {
             context.call(peer, RaftServiceGrpc.getRequestVoteMethod(), request, CallOptions.DEFAULT, reply -> {
@@ -436,12 +448,14 @@ final class RaftNode implements Raft {
     /** Candidates 2: become leader with the votes of a majority. */
     void becomeLeaderIfElected(Candidate candidate) {
         // region 1A | throw new TodoException("1A", "become leader with the votes of a majority");
+        candidate.votes().retainAll(config.members()); // 1G
         if (candidate.votes().size() < Quorum.majority(config.members().size())) {
             return;
         }
         role = Leader.of(context.self(), peers, log.lastIndex());
         context.cancelTimer(ELECTION_TIMER);
         context.trace(new RaftEvent.BecameLeader(currentTerm));
+        optional.becameLeader(); // 1E, 1G
         sendHeartbeats();
         roleListener.onRoleChange(currentTerm, role.role());
         // endregion
@@ -486,10 +500,14 @@ final class RaftNode implements Raft {
         // region 1A | throw new TodoException("1A", "send an AppendEntries and handle its reply");
         long round = role instanceof Leader leader ? leader.pendingReads().round() : 0;
         context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, BEFORE_FSYNC, reply -> {
+            if (follower.isRemoved()) { // 1G
+                return;
+            }
             observeTerm(reply.getTerm());
             if (role instanceof Leader leader && request.getTerm() == currentTerm) {
                 handleAppendEntriesReply(leader.follower(follower.peer()), request, reply);
                 confirmLeadership(leader, follower.peer(), round);
+                optional.followerReplied(follower.peer()); // 1E to 1G
             }
         });
         // endregion
@@ -504,6 +522,9 @@ final class RaftNode implements Raft {
         }
         if (!(role instanceof Leader leader)) {
             return new Proposal.NotLeader(role.leader());
+        }
+        if (optional.transfer.target().isPresent()) { // 1F
+            return new Proposal.NotLeader(optional.transfer.target());
         }
         if (command.size() > options.maxCommandBytes()) {
             return new Proposal.TooLarge(options.maxCommandBytes());
@@ -704,8 +725,11 @@ final class RaftNode implements Raft {
     }
 
     private void sendChunk(Progress follower, SnapshotSender sender) {
-        InstallSnapshotRequest chunk = sender.chunkToSend(context.nowMicros());
+        InstallSnapshotRequest chunk = optional.membership.withMembers(sender.chunkToSend(context.nowMicros())); // 1G
         context.call(follower.peer(), RaftServiceGrpc.getInstallSnapshotMethod(), chunk, CallOptions.DEFAULT, reply -> {
+            if (follower.isRemoved()) { // 1G
+                return;
+            }
             observeTerm(reply.getTerm());
             if (role instanceof Leader leader && chunk.getTerm() == currentTerm) {
                 handleInstallSnapshotReply(leader.follower(follower.peer()), chunk, reply);
@@ -728,4 +752,49 @@ final class RaftNode implements Raft {
         }
         // endregion
     }
+
+    // ==== Connections to the optional steps 1E to 1G; steps 1A to 1D need none of them ===============================
+
+    /** The task of the election timer from step 1E on. */
+    void electionTimeout() {
+        if (optional.membership.mayCampaign() && !optional.preVote.begin()) {
+            startElection();
+        }
+    }
+
+    @Override
+    public ChangeResult transferLeadership(Address target) {
+        return optional.transfer.begin(target);
+    }
+
+    @Override
+    public ChangeResult changeMembers(MemberChange change) {
+        return optional.membership.change(change, optional.transfer.target().isPresent());
+    }
+
+    @Override
+    public Optional<Members> members() {
+        return optional.membership.members();
+    }
+
+    RoleState role() {
+        return role;
+    }
+
+    RaftLog log() {
+        return log;
+    }
+
+    // region 1G
+    void setVoters(Members members) {
+        config = new RaftConfig(members.voters(), options);
+        peers = members.votersExcept(context.self());
+    }
+
+    void appendAsLeader(Leader leader, LogEntry.Builder entry) {
+        append(List.of(entry.setTerm(currentTerm).build()));
+        replicateProposals(leader);
+        advanceCommitIndex();
+    }
+    // endregion
 }

@@ -3,6 +3,7 @@ package io.multiraft.solutions.lab1;
 
 import io.multiraft.node.Address;
 import io.multiraft.raft.Role;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -57,8 +58,10 @@ sealed interface RoleState {
      * @param self this server's address
      * @param followers nextIndex and matchIndex for each other server
      * @param pendingReads reads that wait until leadership is confirmed
+     * @param nonVoters the servers that count for no majority; empty except in optional step 1G
      */
-    record Leader(Address self, List<Progress> followers, PendingReads pendingReads) implements RoleState {
+    record Leader(Address self, List<Progress> followers, PendingReads pendingReads, Set<Address> nonVoters)
+            implements RoleState {
 
         /**
          * The state of a leader after its election.
@@ -68,7 +71,7 @@ sealed interface RoleState {
         static Leader of(Address self, List<Address> peers, long lastIndex) {
             List<Progress> followers =
                     peers.stream().map(peer -> new Progress(peer, lastIndex)).toList();
-            return new Leader(self, followers, new PendingReads(peers));
+            return new Leader(self, new ArrayList<>(followers), new PendingReads(peers), new HashSet<>());
         }
 
         @Override
@@ -99,10 +102,34 @@ sealed interface RoleState {
         }
 
         // endregion
-        /** The matchIndex of each server, including the leader, whose own value is {@code lastIndex}. */
+        /** The matchIndex of each voter, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {
-            LongStream others = followers.stream().mapToLong(Progress::matchIndex);
-            return LongStream.concat(LongStream.of(lastIndex), others).toArray();
+            LongStream others = followers.stream()
+                    .filter(follower -> !nonVoters.contains(follower.peer()))
+                    .mapToLong(Progress::matchIndex);
+            LongStream own = nonVoters.contains(self) ? LongStream.empty() : LongStream.of(lastIndex);
+            return LongStream.concat(own, others).toArray();
         }
+
+        // region 1G
+        /** From now on, the leader replicates to {@code servers}, and counts majorities among {@code voters}. */
+        void setMembers(Set<Address> servers, List<Address> voters, long lastIndex) {
+            followers.stream()
+                    .filter(follower -> !servers.contains(follower.peer()))
+                    .forEach(Progress::remove);
+            followers.removeIf(Progress::isRemoved);
+            for (Address server : servers) {
+                if (!server.equals(self)
+                        && followers.stream().map(Progress::peer).noneMatch(server::equals)) {
+                    followers.add(new Progress(server, lastIndex));
+                }
+            }
+            nonVoters.clear();
+            nonVoters.addAll(servers);
+            nonVoters.add(self);
+            nonVoters.removeAll(voters);
+            pendingReads.setVoters(voters, self);
+        }
+        // endregion
     }
 }
