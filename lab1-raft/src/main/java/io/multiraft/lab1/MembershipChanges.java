@@ -81,6 +81,15 @@ final class MembershipChanges {
         // TODO 1G
     }
 
+    /**
+     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its term
+     * and these entries may not be on any disk yet, so its requests must wait for the durability barrier.
+     */
+    boolean mayHaveDecidedAlone() {
+        // TODO 1G
+        return false;
+    }
+
     /** Adds the members at the end of the snapshot to {@code chunk}. Later ones might never be committed. */
     InstallSnapshotRequest withMembers(InstallSnapshotRequest chunk) {
         // TODO 1G

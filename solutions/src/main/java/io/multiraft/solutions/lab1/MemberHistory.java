@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Optional step 1G: the members that are in force at each index of the log. They are saved apart from the entries,
- * because they outlive the compaction of their entry.
+ * because they outlive the compaction of their entry: a snapshot that is being sent may still need them.
  */
 final class MemberHistory {
     // region 1G

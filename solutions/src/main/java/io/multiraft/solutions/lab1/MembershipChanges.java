@@ -70,7 +70,6 @@ final class MembershipChanges {
             }
         }
         if (!history.latest().equals(before)) {
-            history.remove(1, history.at(node.log().compactedIndex()).index()); // no snapshot can need these
             useLatest();
         }
         // endregion
@@ -101,7 +100,8 @@ final class MembershipChanges {
 
     // region 1G
     private boolean isLatestCommitted() {
-        return history.latest().index() <= node.status().commitIndex();
+        long index = history.latest().index();
+        return index == 0 || index <= node.status().commitIndex();
     }
 
     /** The members before the latest change, which must not be committed. */
@@ -156,7 +156,7 @@ final class MembershipChanges {
     void finishChange() {
         // region 1G |
         Members latest = history.latest();
-        if (latest.index() == 0 || !(node.role() instanceof Leader leader) || !isLatestCommitted()) {
+        if (!(node.role() instanceof Leader leader) || !isLatestCommitted()) {
             return;
         }
         if (!latest.voters().contains(context.self())) {
@@ -166,6 +166,17 @@ final class MembershipChanges {
             updateFollowers(leader);
             node.confirmLeadership(leader, context.self(), 0); // pending reads may have waited for the removed server
         }
+        // endregion
+    }
+
+    /**
+     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its term
+     * and these entries may not be on any disk yet, so its requests must wait for the durability barrier.
+     */
+    boolean mayHaveDecidedAlone() {
+        // region 1G | return false;
+        return history.latest().voters().size() == 1
+                || (!isLatestCommitted() && previous().voters().size() == 1);
         // endregion
     }
 

@@ -499,7 +499,8 @@ final class RaftNode implements Raft {
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
         // region 1A | throw new TodoException("1A", "send an AppendEntries and handle its reply");
         long round = role instanceof Leader leader ? leader.pendingReads().round() : 0;
-        context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, BEFORE_FSYNC, reply -> {
+        CallOptions timing = optional.membership.mayHaveDecidedAlone() ? CallOptions.DEFAULT : BEFORE_FSYNC; // 1G
+        context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, timing, reply -> {
             if (follower.isRemoved()) { // 1G
                 return;
             }

@@ -16,6 +16,7 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.ReadIndex;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
+import io.multiraft.raft.rpc.SnapshotRecord;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage.Image;
@@ -134,6 +135,14 @@ public final class RaftHarness implements Node {
     /** Size of all other records, in any keyspace, in bytes. This includes snapshot chunks that Raft has kept. */
     public static long raftBytes(Image image) {
         return image.toMap().keySet().stream().mapToLong(image::sizeBytes).sum() - stateBytes(image);
+    }
+
+    /** The only record of a snapshot that claims to be the state after {@code index}. */
+    public static SnapshotRecord inventedState(long index) {
+        return SnapshotRecord.newBuilder()
+                .setKey(SlotStateMachine.STATE)
+                .setValue(Keys.ofLong(index).concat(Keys.ofLong(StateHash.INITIAL)))
+                .build();
     }
 
     private static ByteString slotKey(int slot) {

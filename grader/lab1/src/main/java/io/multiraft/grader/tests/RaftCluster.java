@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** A group of Raft servers under the control of a scenario. Commands are proposed directly to the servers. */
-public final class RaftCluster extends ServerGroup {
+public class RaftCluster extends ServerGroup {
     private int commandCount;
 
     /** Boots {@code size} servers. */
@@ -34,6 +34,11 @@ public final class RaftCluster extends ServerGroup {
         RaftConfig config = new RaftConfig(members, RaftOptions.DEFAULT);
         members.forEach(
                 member -> simulation.addNode(member, RaftHarness.nodeFactory(factory, config, entriesPerCompaction)));
+    }
+
+    /** A group whose servers the subclass boots. */
+    RaftCluster(Simulation simulation, int size) {
+        super(simulation, size, true);
     }
 
     // ---- commands -------------------------------------------------------------------------------------------------

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import io.multiraft.grader.campaign.OptionalStepsRun;
+import io.multiraft.grader.campaign.OptionalStepsSchedules;
 import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.spec.RaftModelTest;
 import io.multiraft.grader.spec.RaftTestProfile;
+import io.multiraft.grader.spec.RandomScripts;
+import io.multiraft.grader.spec.Script;
 import io.multiraft.raft.RaftFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +52,26 @@ public final class RaftTrial extends Trial {
     /** A node under test, {@code n1}, in a group of {@code groupSize}; its peers are scripted. */
     public RaftNodeUnderTest nodeWithScriptedPeers(int groupSize) {
         return new RaftNodeUnderTest(newSimulation(NetworkModel.IN_ORDER), raft, groupSize, isPersistenceRequired());
+    }
+
+    /** For steps 1E to 1G: {@code size} servers in a reliable network, of which the first {@code voters} are members. */
+    public OptionalStepsCluster clusterWithPreVote(int size, int voters) {
+        return new OptionalStepsCluster(newSimulation(NetworkModel.RELIABLE), raft, step(), size, voters);
+    }
+
+    /** For steps 1E to 1G: runs a random fault schedule of this kind. */
+    public void runRandomSchedule(OptionalStepsSchedules schedules) {
+        followSchedule(schedules::scheduleFor, schedule -> new OptionalStepsRun(schedule, raft, step()));
+    }
+
+    /** For steps 1E to 1G: like {@link #runRandomEvents}, with the specification of the test's step. */
+    public void runRandomScript() {
+        execute(RandomScripts.draw(step(), raft, seed()));
+    }
+
+    /** For steps 1E to 1G: compares {@code n1} with the specification while scripted peers follow {@code script}. */
+    public void runScript(Script script) {
+        execute(script.toSteps(step(), raft, seed()));
     }
 
     /** Runs a random fault schedule with the faults and workload of {@code profile}. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Checks when servers treat an entry as committed, and that it stays committed (Raft §5.3 and §5.4).
@@ -172,10 +173,21 @@ final class CommitOracle extends RaftOracle {
     private void checkAndRecordCommit(Address leader, long term, long index, boolean applies) {
         Property alsoViolated = applies ? Property.STATE_MACHINE_SAFETY : null;
         Set<Address> holders = holders(leader, term, index);
-        if (holders.size() < group.majority()) {
+        if (!group.isMajority(holders, leader, term, index)) {
             Text commit = commitOf(leader, term, Text.of("raft.index", index), applies);
-            Text facts =
-                    Text.of("raft.commit-without-majority", commit, Text.list(holders), group.size(), group.majority());
+            Text facts = group.leaderMembers().from(leader, term, index).stream()
+                    .findFirst()
+                    .map(members -> Text.of(
+                            "raft-optional.committed-by-others",
+                            commit,
+                            Text.list(holders),
+                            Text.list(members.voters())))
+                    .orElseGet(() -> Text.of(
+                            "raft.commit-without-majority",
+                            commit,
+                            Text.list(holders),
+                            group.size(),
+                            group.majority()));
             throw new Violation(Property.LEADER_COMPLETENESS, alsoViolated, facts);
         }
         long entryTerm = logs.entryTermInLogOf(term, index).orElse(term);
@@ -189,12 +201,12 @@ final class CommitOracle extends RaftOracle {
 
     /** Whether the leader may commit an entry at {@code index} or after it. It need not apply or announce all at once. */
     private boolean isCoveredByLaterEntry(Address leader, long term, long index) {
-        return matchIndices.getOrDefault(term, Map.of()).values().stream()
+        return Stream.concat(Stream.of(index), matchIndices.getOrDefault(term, Map.of()).values().stream())
                 .filter(matched -> matched >= index)
                 .anyMatch(matched -> {
-                    int holders = holders(leader, term, matched).size();
-                    return holders == group.size()
-                            || (holders >= group.majority()
+                    Set<Address> holders = holders(leader, term, matched);
+                    return group.isEveryone(holders, leader, term, matched)
+                            || (group.isMajority(holders, leader, term, matched)
                                     && logs.entryTermInLogOf(term, matched).orElse(0) == term);
                 });
     }
@@ -222,7 +234,7 @@ final class CommitOracle extends RaftOracle {
     /** A confirmation alone does not show that an entry is replicated: followers could confirm what they never got. */
     private void checkEntryWasSent(Address leader, long index) {
         Violation.require(
-                group.size() == 1 || group.hasScriptedMembers() || logs.wasSent(index),
+                !group.areAllEntriesSeen() || logs.wasSent(index),
                 Property.LEADER_COMPLETENESS,
                 Property.STATE_MACHINE_SAFETY,
                 () -> Text.of("raft.commit-of-unsent-entry", leader, index));
@@ -317,8 +329,8 @@ final class CommitOracle extends RaftOracle {
 
     private void checkApplied(Address node, long index) {
         Follower follower = follower(node);
-        Long term = lastLedTerm.get(node);
-        boolean confirmed = term != null && holders(node, term, index).size() >= group.majority();
+        Long term = group.leaderMembers().latestTermOfSoleVoter(node).orElse(lastLedTerm.get(node));
+        boolean confirmed = term != null && group.isMajority(holders(node, term, index), node, term, index);
         boolean leads = term != null && term == group.leaderTerm() && group.size() > 1;
         if (confirmed || leads) {
             if (index > committedIndex() || !confirmed) {

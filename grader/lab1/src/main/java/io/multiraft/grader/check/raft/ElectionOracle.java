@@ -6,12 +6,14 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -49,7 +51,16 @@ final class ElectionOracle extends RaftOracle {
         Violation.require(other == null, Property.ELECTION_SAFETY, twoLeaders);
         Set<Address> voters = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, term), Set.of()));
         voters.add(leader);
-        if (voters.size() < group.majority()) {
+        Optional<Members> members =
+                group.leaderMembers().from(leader, term, 0).stream().findFirst();
+        if (members.isPresent()) {
+            List<Address> entitled = members.get().voters();
+            Violation.require(
+                    members.get().isMajority(voters),
+                    Property.ELECTION_SAFETY,
+                    () -> Text.of(
+                            "raft-optional.elected-by-others", leader, term, Text.list(voters), Text.list(entitled)));
+        } else if (voters.size() < group.majority()) {
             Text facts = Text.of(
                     "raft.leader-without-majority", leader, term, Text.list(voters), group.size(), group.majority());
             throw new Violation(Property.ELECTION_SAFETY, Text.sentences(facts, earlierVotes(leader, term, voters)));

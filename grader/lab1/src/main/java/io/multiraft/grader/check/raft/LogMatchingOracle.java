@@ -99,7 +99,7 @@ final class LogMatchingOracle extends RaftOracle {
         Position last = new Position(request.getLastIncludedIndex(), request.getLastIncludedTerm());
         // this oracle does not see the entries that scripted leaders send
         Violation.require(
-                group.hasScriptedMembers() || !wasSent(last.index()) || entries.containsKey(last),
+                !group.areAllEntriesSeen() || !wasSent(last.index()) || entries.containsKey(last),
                 Property.LOG_MATCHING,
                 () -> Text.of("raft.snapshot-of-unknown-entry", message.from(), last.index(), last.term()));
     }

@@ -4,10 +4,12 @@ package io.multiraft.grader.check.raft;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.node.Address;
+import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.Set;
  */
 final class ObservedGroup extends RaftOracle {
     private final int size;
+    private final LeaderMembers leaderMembers = new LeaderMembers();
     private final Set<Address> crashedServers = new HashSet<>();
     /** By term. {@link ElectionOracle} checks that a term has at most one leader. */
     private final Map<Long, Address> leaders = new HashMap<>();
@@ -50,6 +53,31 @@ final class ObservedGroup extends RaftOracle {
 
     int majority() {
         return size / 2 + 1;
+    }
+
+    LeaderMembers leaderMembers() {
+        return leaderMembers;
+    }
+
+    /** Whether {@code holders} are enough for the leader of {@code term} to commit {@code index}. */
+    boolean isMajority(Set<Address> holders, Address leader, long term, long index) {
+        List<Members> inForce = leaderMembers.from(leader, term, index);
+        return inForce.isEmpty()
+                ? holders.size() >= majority()
+                : inForce.stream().anyMatch(members -> members.isMajority(holders));
+    }
+
+    /** Like {@link #isMajority}, but whether they are all voters. */
+    boolean isEveryone(Set<Address> holders, Address leader, long term, long index) {
+        List<Members> inForce = leaderMembers.from(leader, term, index);
+        return inForce.isEmpty()
+                ? holders.size() == size
+                : inForce.stream().anyMatch(members -> holders.containsAll(members.voters()));
+    }
+
+    /** Whether every committed entry has been in a request that the oracles have seen. */
+    boolean areAllEntriesSeen() {
+        return size > 1 && !hasScriptedMembers && !leaderMembers.hadSoleVoter();
     }
 
     Optional<Address> firstCandidateOf(long term) {

@@ -36,6 +36,11 @@ public final class ProposalChecker {
         acceptedIndex.put(command, index);
     }
 
+    /** The index at which {@code command} was accepted. */
+    public long indexOf(ByteString command) {
+        return acceptedIndex.get(command);
+    }
+
     /** Whether {@code command} has been applied at the index at which it was accepted. */
     public boolean isApplied(ByteString command) {
         Long index = acceptedIndex.get(command);

@@ -2,6 +2,7 @@
 package io.multiraft.grader.check.raft;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -76,6 +77,11 @@ public final class RaftMonitor implements Observer {
         simulation
                 .faults()
                 .defineSelector("leader", () -> leader().map(List::of).orElse(List.of()));
+    }
+
+    /** Makes the oracles judge majorities by the members in force, if it is passed to the harness of the servers. */
+    public OptionalStepsHarness.Listener membersListener() {
+        return group.leaderMembers();
     }
 
     /** The leader of the highest term that had one, if it is running. */

@@ -50,6 +50,9 @@ public final class RaftTriggerEvents extends RaftOracle {
     /** A server has compacted its log; the event is announced for this server. */
     public static final String COMPACTED = "compacted";
 
+    /** A leader sends an entry that changes the members for the first time; the event is announced for the leader. */
+    public static final String MEMBERS_APPENDED = "members-appended";
+
     /** The events that occur even if no commands are proposed. */
     public static final List<String> ELECTION_ONLY = List.of(CANDIDATE, VOTED, LEADER_ELECTED);
 
@@ -57,7 +60,7 @@ public final class RaftTriggerEvents extends RaftOracle {
     public static final List<String> WITHOUT_SNAPSHOTS = List.of(
             CANDIDATE, VOTED, LEADER_ELECTED, LEADER_APPENDED, FOLLOWER_CONFIRMED, COMMIT_ANNOUNCED, APPLIED_FIRST);
 
-    /** All events. */
+    /** All events of a group whose members do not change. */
     public static final List<String> ALL = Stream.concat(
                     WITHOUT_SNAPSHOTS.stream(), Stream.of(SNAPSHOT_SENT, SNAPSHOT_INSTALLED, COMPACTED))
             .toList();
@@ -96,6 +99,9 @@ public final class RaftTriggerEvents extends RaftOracle {
         if (request.getEntriesCount() > 0 && last > lastSentIndex.getOrDefault(request.getTerm(), 0L)) {
             lastSentIndex.put(request.getTerm(), last);
             faults.announce(LEADER_APPENDED, message.from());
+            if (request.getEntries(request.getEntriesCount() - 1).hasMembers()) {
+                faults.announce(MEMBERS_APPENDED, message.from());
+            }
         }
         if (request.getLeaderCommit() > highestLeaderCommit) {
             highestLeaderCommit = request.getLeaderCommit();

@@ -48,11 +48,7 @@ record ScriptedSnapshot(long lastIncludedIndex, long lastIncludedTerm, List<Snap
 
     /** An invented state after the entry at {@code index}, which is too high for a log. */
     static ScriptedSnapshot at(long index, long term) {
-        SnapshotRecord state = SnapshotRecord.newBuilder()
-                .setKey(Keys.ofText("state"))
-                .setValue(Keys.ofLong(index).concat(Keys.ofLong(StateHash.INITIAL)))
-                .build();
-        return new ScriptedSnapshot(index, term, List.of(state));
+        return new ScriptedSnapshot(index, term, List.of(RaftHarness.inventedState(index)));
     }
 
     /** {@code n<leader>} sends n1 the chunk that starts at record {@code offset}; returns the reply. */

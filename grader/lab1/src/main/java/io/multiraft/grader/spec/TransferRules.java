@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.ScriptedServer.NEVER;
+import static io.multiraft.grader.spec.ScriptedServer.SELF;
+import static io.multiraft.grader.spec.ScriptedServer.SLACK;
+import static io.multiraft.grader.spec.ScriptedServer.require;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.ChangeResult;
+import io.multiraft.raft.Proposal;
+import io.multiraft.raft.Raft;
+import io.multiraft.raft.rpc.LogEntry;
+import io.multiraft.raft.rpc.TimeoutNowRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The rules of step 1F for the server n1, as the leader and as the target of a transfer. */
+final class TransferRules implements Observer {
+    /** A transfer that n1 has accepted when its log ended at {@code lastIndex}. */
+    private record Attempt(Address target, long term, long beganAt, long lastIndex) {}
+
+    private final ScriptedServer n1;
+    private Optional<Attempt> attempt = Optional.empty();
+
+    /** Since when the target has had the whole log, or when n1 last sent it TimeoutNow. */
+    private long waitingSince = NEVER;
+
+    private boolean hasSentTimeoutNow;
+
+    /** The term of the election that the latest TimeoutNow has asked of n1. */
+    private long requestedTerm;
+
+    TransferRules(ScriptedServer n1) {
+        this.n1 = n1;
+    }
+
+    /** Whether a transfer can still be in progress. */
+    boolean mayBeInProgress() {
+        return isYoungerThan(2 * n1.maxTimeout + SLACK);
+    }
+
+    /** Whether n1 must not have given up its transfer yet. */
+    boolean isInProgress() {
+        return n1.isLeader() && isYoungerThan(n1.minTimeout - SLACK);
+    }
+
+    private boolean isYoungerThan(long age) {
+        return attempt.filter(current -> current.term() == n1.ledTerm && n1.now() - current.beganAt() < age)
+                .isPresent();
+    }
+
+    /** Whether n1 has told a target to start an election, so that it may step down. */
+    boolean hasHandedOver() {
+        return mayBeInProgress() && hasSentTimeoutNow;
+    }
+
+    /** Whether TimeoutNow has asked n1 for the election of {@code term}. */
+    boolean hasRequested(long term) {
+        return term == requestedTerm;
+    }
+
+    void recordTimeoutNow(long term) {
+        requestedTerm = term + 1;
+    }
+
+    /** Calls n1 in its event, and returns the check of the result. */
+    Runnable transfer(Raft raft, Address target) {
+        List<ChangeResult> allowed = allowedResults(target);
+        ChangeResult result = raft.transferLeadership(target);
+        if (result == ChangeResult.ACCEPTED) {
+            attempt = Optional.of(new Attempt(target, n1.ledTerm, n1.now(), n1.log.size()));
+            waitingSince = NEVER;
+            hasSentTimeoutNow = false;
+        }
+        return () -> require(
+                result != null && allowed.contains(result),
+                () -> Text.of(
+                        "raft-optional.wrong-transfer-result",
+                        target,
+                        String.valueOf(result),
+                        Text.join("text.join.or", allowed)));
+    }
+
+    private List<ChangeResult> allowedResults(Address target) {
+        if (!n1.isLeader()) {
+            return List.of(ChangeResult.NOT_LEADER);
+        }
+        ChangeResult usual =
+                n1.members().votersExcept(SELF).contains(target) ? ChangeResult.ACCEPTED : ChangeResult.INVALID;
+        boolean mayBeBusy =
+                mayBeInProgress() || n1.members().index() > n1.status().commitIndex() || !n1.isVoter();
+        return mayBeBusy ? List.of(usual, ChangeResult.BUSY) : List.of(usual);
+    }
+
+    /** Proposes a command in an event of n1, and returns the check of the result. */
+    Runnable propose(Raft raft, ByteString command) {
+        boolean mustRefuse = isInProgress();
+        boolean mustAccept = n1.isLeader() && n1.isVoter() && !mayBeInProgress();
+        long millis =
+                attempt.map(current -> (n1.now() - current.beganAt()) / 1_000).orElse(0L);
+        Proposal result = raft.propose(command);
+        if (result instanceof Proposal.Accepted accepted) {
+            n1.addNoOpsUpTo(accepted.index() - 1);
+            n1.log.add(LogEntry.newBuilder()
+                    .setTerm(n1.ledTerm)
+                    .setCommand(command)
+                    .build());
+            return () -> require(!mustRefuse, () -> Text.of("raft-optional.command-during-transfer", millis));
+        }
+        return () -> require(
+                !mustAccept,
+                Property.LIVENESS,
+                () -> attempt.isPresent()
+                        ? Text.of("raft-optional.transfer-never-ends", n1.ledTerm, millis)
+                        : Text.of("raft-optional.command-refused", n1.ledTerm));
+    }
+
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply()
+                || !message.from().equals(SELF)
+                || !message.methodName().equals("TimeoutNow")) {
+            return;
+        }
+        Address follower = message.to();
+        long term = message.parse(TimeoutNowRequest.parser()).getTerm();
+        boolean isTarget = mayBeInProgress() && attempt.orElseThrow().target().equals(follower);
+        boolean isSuccessor = !n1.isVoter() && n1.members().voters().contains(follower);
+        require(
+                term == n1.ledTerm && (isTarget || isSuccessor),
+                () -> Text.of("raft-optional.timeout-now-without-transfer", follower, term));
+        if (isTarget) {
+            long confirmed = n1.confirmed.getOrDefault(follower, 0L);
+            long lastIndex = attempt.orElseThrow().lastIndex();
+            require(
+                    confirmed >= lastIndex,
+                    () -> Text.of("raft-optional.timeout-now-too-early", follower, confirmed, lastIndex));
+            waitingSince = n1.now();
+            hasSentTimeoutNow = true;
+        }
+    }
+
+    /** Checks what is due by now. {@code replies} says whether a follower answers all requests. */
+    void checkDeadlines(Predicate<Address> replies) {
+        Optional<Address> target = attempt.map(Attempt::target).filter(replies);
+        if (!isInProgress() || target.isEmpty() || n1.confirmed.getOrDefault(target.get(), -1L) < n1.log.size()) {
+            waitingSince = NEVER;
+        } else if (waitingSince == NEVER) {
+            waitingSince = n1.now();
+        } else {
+            long millis = (n1.now() - waitingSince) / 1_000;
+            require(
+                    n1.now() - waitingSince <= 2 * n1.heartbeat + SLACK,
+                    Property.LIVENESS,
+                    () -> hasSentTimeoutNow
+                            ? Text.of("raft-optional.timeout-now-not-repeated", target.get(), millis)
+                            : Text.of("raft-optional.no-timeout-now", target.get(), millis));
+        }
+    }
+}

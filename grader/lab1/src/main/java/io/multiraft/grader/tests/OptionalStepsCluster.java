@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.harness.OptionalStepsHarness;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.ChangeResult;
+import io.multiraft.raft.MemberChange;
+import io.multiraft.raft.RaftConfig;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A group of Raft servers with pre-vote and check-quorum, whose leader can hand over and change the members. */
+public final class OptionalStepsCluster extends RaftCluster {
+    private static final int ENTRIES_PER_COMPACTION = 10;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+
+    private final OptionalStepsHarness harness;
+
+    /** Boots {@code size} servers for a test of {@code step}. The first {@code voters} of them are the members. */
+    OptionalStepsCluster(Simulation simulation, RaftFactory factory, String step, int size, int voters) {
+        super(simulation, size);
+        harness = step.equals("1G")
+                ? new OptionalStepsHarness(simulation, factory, monitor.membersListener())
+                : new OptionalStepsHarness(simulation, factory);
+        RaftConfig config = new RaftConfig(members.subList(0, voters), RaftOptions.DEFAULT.withPreVote());
+        members.forEach(server -> simulation.addNode(server, harness.nodeFactory(config, ENTRIES_PER_COMPACTION)));
+        harness.requireWritten(step, address(1));
+    }
+
+    /** From now on, every server gets a command in each {@code interval}. */
+    public void keepProposing(Duration interval) {
+        proposeToAll();
+        simulation.after(interval.toNanos() / 1_000, () -> keepProposing(interval));
+    }
+
+    /** Asks {@code n<leader>} to hand over to {@code n<target>}, which must then lead within {@code timeout}. */
+    public void transfer(int leader, int target, Duration timeout) {
+        long term = termLedBy(leader);
+        harness.transfer(address(leader), address(target), result -> {});
+        require(
+                await(timeout, () -> termLedBy(target) > term),
+                Property.LIVENESS,
+                Text.of("raft-optional.target-not-elected", address(leader), address(target), timeout.toMillis()));
+    }
+
+    /** Asks all servers for a change of the members, again and again, until a leader has committed it. */
+    public void change(MemberChange.Kind kind, int node) {
+        MemberChange change = new MemberChange(kind, address(node));
+        List<Long> indices = new ArrayList<>();
+        Duration end = now().plusNanos(TIMEOUT_MICROS * 1_000);
+        while (indices.isEmpty() || commitIndex() < indices.get(0)) {
+            require(
+                    now().compareTo(end) < 0,
+                    Property.LIVENESS,
+                    () -> Text.of(
+                            "raft-optional.change-not-committed",
+                            OptionalStepsHarness.nameOf(change),
+                            TIMEOUT_MICROS / 1_000_000));
+            for (Address server : indices.isEmpty() ? members : List.<Address>of()) {
+                harness.call(server, OptionalStepsHarness.nameOf(change), raft -> {
+                    if (harness.change(server, raft, change) == ChangeResult.ACCEPTED) {
+                        indices.add(raft.status().lastIndex());
+                    }
+                });
+            }
+            run(RETRY_INTERVAL);
+        }
+    }
+
+    /** Makes {@code n<node>} a learner, and then a voter. */
+    public void addVoter(int node) {
+        change(MemberChange.Kind.ADD_LEARNER, node);
+        change(MemberChange.Kind.PROMOTE, node);
+    }
+
+    /** Runs {@code events}, during which no election may begin. Otherwise the run fails with {@code facts}. */
+    public void expectNoElection(Runnable events, Text facts) {
+        long term = highestTerm();
+        events.run();
+        require(
+                highestTerm() == term,
+                Property.LIVENESS,
+                () -> Text.sentences(
+                        facts,
+                        Text.of(
+                                "raft.first-candidate",
+                                term + 1,
+                                monitor.firstCandidateOf(term + 1).orElse(address(1)))));
+    }
+}
