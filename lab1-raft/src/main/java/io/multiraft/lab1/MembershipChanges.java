@@ -30,7 +30,7 @@ final class MembershipChanges {
         this.history = history;
     }
 
-    /** The result of {@link io.multiraft.raft.Raft#members}. */
+    /** The latest members, as the service gets them. */
     Optional<Members> members() {
         // TODO 1G
         return Optional.empty();

@@ -40,7 +40,7 @@ final class MembershipChanges {
         this.history = history;
     }
 
-    /** The result of {@link io.multiraft.raft.Raft#members}. */
+    /** The latest members, as the service gets them. */
     Optional<Members> members() {
         // region 1G | return Optional.empty();
         return Optional.of(history.latest());

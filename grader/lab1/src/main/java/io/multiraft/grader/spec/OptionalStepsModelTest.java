@@ -383,7 +383,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
                         OptionalStepsHarness.nameOf(lead.change().orElseThrow())))
                 .orElse(Text.EMPTY);
         long sentAt = n1.now();
-        boolean isAccepted = lead.asSnapshot() && leaderLastIndex > committedIndex
+        boolean isAccepted = (lead.asSnapshot() && leaderLastIndex > committedIndex)
                 ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
                 : sendEntries(prevIndex, entries, commitIndex, news);
         require(isAccepted, () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm));

@@ -59,12 +59,25 @@ final class Lab1MembershipTests {
                 .receiveChange(ADD_LEARNER, 5, false)
                 .receiveSnapshot(1, Optional.empty(), 0)
                 .restart()
+                .overwrite(2, 1)
+                .receiveChange(ADD_LEARNER, 5, false)
+                .receiveSnapshot(2, Optional.empty(), 1)
                 // n6 gets a snapshot while the entry that adds it is not committed
                 .elect()
                 .propose()
                 .waitFor(3)
                 .connect(HEARTBEATS_ONLY, 2, 3)
                 .change(ADD_LEARNER, 6)
+                .waitFor(9)
+                // a snapshot is sent again when the members have changed, and the log is compacted far beyond it
+                .connect(NORMAL, 2, 3)
+                .connect(HEARTBEATS_ONLY, 5)
+                .waitFor(3)
+                .change(ADD_LEARNER, 5)
+                .waitFor(3)
+                .change(REMOVE, 4)
+                .repeat(20, Script::propose)
+                .change(REMOVE, 6)
                 .waitFor(9));
     }
 
