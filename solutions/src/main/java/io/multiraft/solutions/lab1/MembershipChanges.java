@@ -143,6 +143,7 @@ final class MembershipChanges {
         if (change.kind() == MemberChange.Kind.PROMOTE && !hasCaughtUp(leader.follower(change.server()))) {
             return ChangeResult.NOT_CAUGHT_UP;
         }
+        updateFollowers(leader); // a server that was removed and is added again must get a new Progress
         node.appendAsLeader(leader, LogEntry.newBuilder().setMembers(next.get().toMessage()));
         finishChange();
         return ChangeResult.ACCEPTED;

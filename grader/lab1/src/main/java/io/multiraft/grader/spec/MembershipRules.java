@@ -113,18 +113,19 @@ final class MembershipRules implements Observer {
             allowed.add(ChangeResult.NOT_CAUGHT_UP);
         }
         ChangeResult result = call.get();
-        if (result == ChangeResult.ACCEPTED && !objections.isEmpty()) {
-            return () -> require(
-                    false,
-                    () -> Text.sentences(
-                            Text.of("raft-optional.change-accepted", name),
-                            objections.values().iterator().next()));
-        } else if (result == ChangeResult.ACCEPTED) {
-            long index = n1.log.size() + 1L;
-            n1.log.add(LogEntry.newBuilder()
-                    .setTerm(n1.ledTerm)
-                    .setMembers(before.after(change, index).orElseThrow().toMessage())
-                    .build());
+        if (result == ChangeResult.ACCEPTED) {
+            before.after(change, n1.log.size() + 1L)
+                    .ifPresent(members -> n1.log.add(LogEntry.newBuilder()
+                            .setTerm(n1.ledTerm)
+                            .setMembers(members.toMessage())
+                            .build()));
+            if (!objections.isEmpty()) {
+                return () -> require(
+                        false,
+                        () -> Text.sentences(
+                                Text.of("raft-optional.change-accepted", name),
+                                objections.values().iterator().next()));
+            }
         }
         n1.addNoOpsUpTo(n1.status().lastIndex());
         boolean isStuck = result == ChangeResult.BUSY

@@ -23,6 +23,7 @@ import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.raft.ChangeResult;
 import io.multiraft.raft.MemberChange;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.Raft;
@@ -117,6 +118,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         for (ScriptStep next : steps) {
             execute(next);
             run(MOMENT);
+            preVote.checkTerm(transfer::hasRequested);
             if (hasChanges()) {
                 membership.checkMembers(next instanceof ScriptStep.Restart);
             }
@@ -253,6 +255,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
                 reply == Script.Reply.GRANT
                         ? Text.of("raft-optional.grants", request.to(), request.methodName(), asked, ageMillis)
                         : Text.of("raft-optional.rejects", request.to(), request.methodName(), asked, term));
+        preVote.recordTerm(term);
         peers.endpoint(request.to()).reply(incoming, Replies.requestVote(term, reply == Script.Reply.GRANT));
         run(MOMENT);
         run(2 * SLACK, () -> !preVote.isElectionDue());
@@ -344,6 +347,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         MethodDescriptor<RequestVoteRequest, RequestVoteReply> rpc = ask.ballot() == Script.Ballot.PRE_VOTE
                 ? RaftServiceGrpc.getPreVoteMethod()
                 : RaftServiceGrpc.getRequestVoteMethod();
+        preVote.recordTerm(ask.ballot() == Script.Ballot.PRE_VOTE ? 0 : term);
         long sentAt = n1.now();
         RequestVoteReply reply = call(peer, rpc, request, RequestVoteReply.parser(), FieldText.of(request));
         preVote.checkReply(ask.ballot(), request, reply, before, sentAt);
@@ -391,6 +395,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             n1.log.subList(prevIndex, n1.log.size()).clear();
             n1.log.addAll(entries);
         }
+        preVote.recordTerm(leaderTerm);
         preVote.recordLeader(leaderTerm, sentAt);
     }
 
@@ -479,7 +484,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             MemberChange change = request.change();
             callServer(
                     OptionalStepsHarness.nameOf(change),
-                    raft -> membership.change(change, transfer, () -> harness.change(SELF, raft, change)));
+                    raft -> membership.change(change, transfer, () -> change(raft, change)));
         } else if (next instanceof ScriptStep.Propose) {
             callServer("propose(…)", raft -> transfer.propose(raft, newCommand()));
         } else {
@@ -488,6 +493,18 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
                 return () -> {};
             });
         }
+    }
+
+    /** A server that joins has an empty disk, even if it has been a member before. */
+    private ChangeResult change(Raft raft, MemberChange change) {
+        ChangeResult result = harness.change(SELF, raft, change);
+        if (result == ChangeResult.ACCEPTED
+                && change.kind() == MemberChange.Kind.ADD_LEARNER
+                && !change.server().equals(SELF)) {
+            peers.wipe(change.server());
+            n1.forget(change.server());
+        }
+        return result;
     }
 
     /** Runs {@code action} in an event of n1, and afterwards the check that it returns. */

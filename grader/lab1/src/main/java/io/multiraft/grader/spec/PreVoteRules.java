@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
@@ -53,6 +54,9 @@ final class PreVoteRules implements Observer {
 
     private OptionalLong electionDueAt = OptionalLong.empty();
     private long electionTerm;
+
+    /** The highest term that n1 may have without another election. */
+    private long knownTerm;
 
     PreVoteRules(ScriptedServer n1) {
         this.n1 = n1;
@@ -254,6 +258,19 @@ final class PreVoteRules implements Observer {
                 && askedAt >= disturbedAt
                 && !n1.isLeader()
                 && n1.now() - askedAt < n1.minTimeout - 2 * SLACK;
+    }
+
+    /** Checks that n1 has not raised its term by itself. {@code isRequested} knows the terms that TimeoutNow allows. */
+    void checkTerm(LongPredicate isRequested) {
+        long term = n1.status().term();
+        boolean hasReason = isSupported(term) || isRequested.test(term) || term == n1.ledTerm || term == electionTerm;
+        require(term <= knownTerm || hasReason, () -> Text.of("raft-optional.term-raised", term, knownTerm));
+        knownTerm = Math.max(knownTerm, term);
+    }
+
+    /** Records a term that a peer has sent, other than in a PreVote. */
+    void recordTerm(long term) {
+        knownTerm = Math.max(knownTerm, term);
     }
 
     // ---- time -------------------------------------------------------------------------------------------------------

@@ -77,6 +77,12 @@ final class ScriptedPeers {
         });
     }
 
+    /** Makes a peer lose its log, and the requests that it has not answered. */
+    void wipe(Address address) {
+        peers.get(address).lastIndex = 0;
+        peers.get(address).unanswered.clear();
+    }
+
     /** Takes the latest or the oldest PreVote or RequestVote that {@code peer} has not answered. */
     Optional<Incoming<RequestVoteRequest>> takeVoteRequest(Address peer, boolean oldest) {
         Deque<Incoming<RequestVoteRequest>> requests = peers.get(peer).voteRequests;

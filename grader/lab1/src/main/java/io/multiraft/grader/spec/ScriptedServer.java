@@ -74,6 +74,7 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
 
     private final Simulation simulation;
     private final Members initial;
+    private final Map<Address, Long> wipedAt = new HashMap<>();
     private Raft raft;
     private boolean isLeader;
 
@@ -160,6 +161,12 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Discards what {@code follower} has confirmed, because it has lost its log. */
+    void forget(Address follower) {
+        confirmed.remove(follower);
+        wipedAt.put(follower, now());
+    }
+
     // ---- observations -----------------------------------------------------------------------------------------------
 
     @Override
@@ -203,7 +210,8 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
     private void recordReply(Message reply, long term, long index) {
         if (term == ledTerm && !simulation.isIgnored(reply)) {
             repliedAt.put(reply.from(), now());
-            confirmed.merge(reply.from(), index, Math::max);
+            boolean isOutdated = reply.sentMicros() <= wipedAt.getOrDefault(reply.from(), NEVER);
+            confirmed.merge(reply.from(), isOutdated ? 0 : index, Math::max);
         }
     }
 

@@ -153,7 +153,13 @@ final class Lab1MembershipTests {
                 .change(PROMOTE, 4)
                 .connect(NORMAL, 4)
                 .waitFor(3)
-                .change(PROMOTE, 4));
+                .change(PROMOTE, 4)
+                // a server that is added again has lost its log
+                .change(REMOVE, 3)
+                .waitFor(1)
+                .change(ADD_LEARNER, 3)
+                .waitFor(9)
+                .change(PROMOTE, 3));
     }
 
     @Graded(step = "1G", points = 2, rules = "1G.5 1G.9 1G.10", runs = 2)

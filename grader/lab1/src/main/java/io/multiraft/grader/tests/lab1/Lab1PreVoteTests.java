@@ -96,6 +96,8 @@ final class Lab1PreVoteTests {
                 .waitFor(26)
                 .connect(SILENT, 2)
                 .waitFor(26)
+                .waitFor(9)
+                .ask(2, VOTE, 0, 0)
                 .elect()
                 .waitFor(9)
                 .connect(SILENT, 2, 3, 4)
