@@ -32,6 +32,7 @@
     <module>grader/page</module>
     <module>grader/runner</module>
     <module>grader/system</module>
+    <module>grader/clusterpage</module>
     <module>grader/instructor</module>
     <module>grader</module>
     <!-- end -->

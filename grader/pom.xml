@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-system</artifactId>
+      <artifactId>grader-clusterpage</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -6,7 +6,6 @@ import io.multiraft.grader.bench.BenchCommand;
 import io.multiraft.grader.classroom.cli.ClassCommand;
 import io.multiraft.grader.classroom.cli.SubmitCommand;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.ConfigClientCommand;
 import io.multiraft.grader.cluster.cli.KvCommand;
 import io.multiraft.grader.cluster.cli.ServerCommand;

@@ -98,6 +98,11 @@ public final class Server implements AutoCloseable {
         }
     }
 
+    /** Submits a task to the server's node; see {@link Host#submit}. */
+    public CompletableFuture<ByteString> submit(String task, ByteString argument) {
+        return host.submit(task, argument);
+    }
+
     /** The address at which the server listens. */
     public Address listenAddress() {
         return host.listenAddress();
@@ -111,6 +116,11 @@ public final class Server implements AutoCloseable {
     /** Stops the server after the current batch of events and syncs all its writes to disk. Idempotent. */
     public void stop() {
         host.stop();
+    }
+
+    /** Stops the server as a crash of its process would: unsynced writes are lost. Idempotent. */
+    public void halt() {
+        host.halt();
     }
 
     /** Same as {@link #stop}. */

@@ -86,6 +86,12 @@ public record ServerDefinition(
                 identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond);
     }
 
+    /** A copy with another node, usually one that wraps {@link #node}. */
+    public ServerDefinition withNode(Node newNode) {
+        return new ServerDefinition(
+                identity, address, peers, services, newNode, status, configLink, firstStart, diskBytesPerSecond);
+    }
+
     MemberOptions memberOptions() {
         return new MemberOptions(identity.kind(), address, peers, configLink, firstStart);
     }

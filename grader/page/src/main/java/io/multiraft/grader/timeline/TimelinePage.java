@@ -40,6 +40,7 @@ public final class TimelinePage {
             "elements.js",
             "messages.js",
             "labels.js",
+            "log-cell.js",
             "run.js",
             "causes.js",
             "rows.js",
@@ -141,7 +142,7 @@ public final class TimelinePage {
         Map<String, String> content = new LinkedHashMap<>();
         content.put("title", escape(heading.title() + (heading.property() == null ? "" : ": " + heading.property())));
         content.put("language", Language.current().tag());
-        content.put("style", resource("page.css"));
+        content.put("style", resource("theme.css") + resource("page.css"));
         content.put("heading", embeddable(heading));
         content.put("timeline", timelineJson);
         content.put("script", script());
@@ -165,7 +166,7 @@ public final class TimelinePage {
     }
 
     /** JSON that can be embedded in an HTML page. */
-    private static String embeddable(Object value) {
+    public static String embeddable(Object value) {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {

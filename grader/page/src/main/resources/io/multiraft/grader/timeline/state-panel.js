@@ -2,6 +2,7 @@
 // The details of an event: the message by its fields, what the node did, and its state with what has changed.
 
 import { html } from './elements.js';
+import { logCell } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { Run } from './run.js';
 
@@ -33,12 +34,7 @@ function logCells(text, before) {
   if (!all.length) return html('span', {}, String(text) || say('empty'));
   const old = new Map(entries(before ?? '').map(({ index, term }) => [index, term]));
   const cells = all.slice(-MAX_LOG_CELLS).map(({ index, term }) =>
-    html(
-      'span',
-      { class: `cell${term === '?' ? ' unknown' : ''}${before !== undefined && old.get(index) !== term ? ' changed' : ''}`, style: `--term:${Number(term) % 8 || 0}` },
-      html('small', {}, String(index)),
-      term,
-    ),
+    logCell(index, term, before !== undefined && old.get(index) !== term ? ['changed'] : []),
   );
   return html('div', { class: 'log', title: String(text) }, all.length > MAX_LOG_CELLS || all[0].index > 1 ? '… ' : '', ...cells);
 }

@@ -19,11 +19,14 @@ import java.io.PrintWriter;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -34,12 +37,19 @@ public final class ForegroundServers {
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean printsTrace;
+    private final UnaryOperator<ServerDefinition> instrumentation;
     private final List<RunningServer> servers = new CopyOnWriteArrayList<>();
 
     /** The names of the servers that must not run with their data directories. */
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
+    /** The servers that {@link #crash} has stopped, and that have not been opened again. */
+    private final Set<Address> crashed = ConcurrentHashMap.newKeySet();
+
+    private final Map<Address, String> failures = new ConcurrentHashMap<>();
+    private final List<RunningServer> notStarted = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
+    private final CompletableFuture<Void> allStopped = new CompletableFuture<>();
 
     private record RunningServer(ServerDefinition definition, Path data, Server server) {
         String name() {
@@ -53,6 +63,13 @@ public final class ForegroundServers {
      * @param printsTrace whether to print all trace events of the nodes, not only the most important ones
      */
     public ForegroundServers(PrintWriter out, PrintWriter err, boolean printsTrace) {
+        this(out, err, printsTrace, UnaryOperator.identity());
+    }
+
+    /** Like the other constructor; each server runs what {@code instrumentation} makes of its definition. */
+    public ForegroundServers(
+            PrintWriter out, PrintWriter err, boolean printsTrace, UnaryOperator<ServerDefinition> instrumentation) {
+        this.instrumentation = instrumentation;
         this.out = out;
         this.err = err;
         this.printsTrace = printsTrace;
@@ -73,10 +90,15 @@ public final class ForegroundServers {
     /** Opens a server; {@code portAdvice} tells the user what to do if its port is in use. */
     void open(ServerDefinition definition, Path data, Routes routes, String portAdvice) {
         String name = definition.identity().toString();
-        HostListener listener = listenerFor(name);
+        HostListener listener = listenerFor(name, definition.address());
         try {
-            Server server = Server.open(definition, data, routes, listener, notice -> printError(name + ": " + notice));
-            servers.add(new RunningServer(definition, data, server));
+            Server server = Server.open(
+                    instrumentation.apply(definition),
+                    data,
+                    routes,
+                    listener,
+                    notice -> printError(name + ": " + notice));
+            add(new RunningServer(definition, data, server));
             if (!server.listenAddress().equals(definition.address())) {
                 printLine(Text.format("cluster.listening", name, server.listenAddress()));
             }
@@ -85,13 +107,28 @@ public final class ForegroundServers {
         }
     }
 
+    /** Adds a server, in place of a stopped one with the same address. */
+    private void add(RunningServer opened) {
+        Address address = opened.definition().address();
+        servers.add(opened);
+        servers.removeIf(
+                each -> !each.equals(opened) && each.definition().address().equals(address));
+        notStarted.add(opened);
+        crashed.remove(address);
+        failures.remove(address);
+        refused.remove(opened.name());
+    }
+
     private static boolean isPortInUse(Exception e) {
         return Throwables.getRootCause(e) instanceof BindException bind
                 && !String.valueOf(bind.getMessage()).matches("(?i).*(assign|denied).*");
     }
 
-    private HostListener listenerFor(String name) {
-        HostListener printer = new NodeEventPrinter(name, printsTrace, this::printLine, this::printError);
+    private HostListener listenerFor(String name, Address address) {
+        HostListener printer = new NodeEventPrinter(name, printsTrace, this::printLine, failure -> {
+            failures.put(address, failure);
+            printError(failure);
+        });
         return new HostListener() {
             @Override
             public void traceEmitted(Address node, long nowMicros, TraceEvent event) {
@@ -116,14 +153,19 @@ public final class ForegroundServers {
     }
 
     /**
-     * Starts the nodes of all servers, waits until they are ready, and prints their state.
+     * Starts the nodes of the servers that were opened since the last call, waits until they are ready, and prints their state.
      *
      * @return whether all of them are ready, except for some that were refused; if not, the reason has been printed
      */
     public boolean start() {
+        List<RunningServer> starting = List.copyOf(notStarted);
+        notStarted.clear();
+        starting.forEach(each -> {
+            CompletableFuture<?> unused = each.server().stopped().thenRun(this::checkAllStopped);
+        });
         List<CompletableFuture<StatusReply>> starts =
-                servers.stream().map(each -> each.server().start()).toList();
-        return IntStream.range(0, servers.size()).allMatch(i -> awaitStart(servers.get(i), starts.get(i)))
+                starting.stream().map(each -> each.server().start()).toList();
+        return IntStream.range(0, starting.size()).allMatch(i -> awaitStart(starting.get(i), starts.get(i)))
                 && refused.size() < servers.size();
     }
 
@@ -146,11 +188,43 @@ public final class ForegroundServers {
         }
     }
 
-    /** Returns when all servers have stopped, or when one of them has found the disk full. */
+    private void checkAllStopped() {
+        if (crashed.isEmpty()
+                && servers.stream().allMatch(each -> each.server().stopped().isDone())) {
+            allStopped.complete(null);
+        }
+    }
+
+    /** Returns when all servers have stopped by themselves, or when one of them has found the disk full. */
     public void awaitStopped() {
-        CompletableFuture<Void> all = CompletableFuture.allOf(
-                servers.stream().map(each -> each.server().stopped()).toArray(CompletableFuture<?>[]::new));
-        CompletableFuture.anyOf(all, diskFull).join();
+        CompletableFuture.anyOf(allStopped, diskFull).join();
+    }
+
+    /** The server at {@code address}; empty if it has stopped or was never opened. */
+    public Optional<Server> running(Address address) {
+        return find(address)
+                .map(RunningServer::server)
+                .filter(server -> !server.stopped().isDone());
+    }
+
+    private Optional<RunningServer> find(Address address) {
+        return servers.stream()
+                .filter(each -> each.definition().address().equals(address))
+                .findFirst();
+    }
+
+    /** The line that was printed when the server at {@code address} failed; empty if it has not failed. */
+    public Optional<String> failureOf(Address address) {
+        return Optional.ofNullable(failures.get(address));
+    }
+
+    /** Stops the server at {@code address} as a crash would. It can be opened again. */
+    public void crash(Address address) {
+        find(address).ifPresent(each -> {
+            crashed.add(address);
+            each.server().halt();
+            printLine(Text.format("cluster.stopped", each.name()));
+        });
     }
 
     /** Whether the server at {@code address} was refused. */

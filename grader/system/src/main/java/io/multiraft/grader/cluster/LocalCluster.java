@@ -15,6 +15,7 @@ import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
+import io.multiraft.service.ServiceFactory;
 import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.ShardOptions;
 import java.io.IOException;
@@ -188,7 +189,7 @@ public record LocalCluster(
     /**
      * Opens all servers in {@code foreground}, and saves their addresses in the folder.
      *
-     * @param code implementations of {@link #layers}
+     * @param code implementations of {@link #layers}; for a single group, Raft alone is enough ({@link RaftOnlyServer})
      * @throws CannotRunException if a data directory or a port cannot be opened
      */
     public void open(Implementations code, ForegroundServers foreground, Routes routes) {
@@ -210,15 +211,44 @@ public record LocalCluster(
             }
         }
         if (isNew) {
-            ClusterFile file = isSharded()
-                    ? ClusterFile.forShardedCluster(configServers, groups, buckets)
-                    : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
-            Json.write(folder.resolve(ClusterFile.FILE_NAME), file);
+            save();
         }
     }
 
-    /** The data directories of a group, and the definition of its server with a given id. */
-    private record Group(List<Path> directories, IntFunction<ServerDefinition> definition) {
+    /** Saves the addresses of the servers in the folder. */
+    public void save() {
+        ClusterFile file = isSharded()
+                ? ClusterFile.forShardedCluster(configServers, groups, buckets)
+                : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
+        Json.write(folder.resolve(ClusterFile.FILE_NAME), file);
+    }
+
+    /**
+     * Opens one server that does not run, after the others have been started.
+     *
+     * @throws CannotRunException if its data directory or its port cannot be opened
+     */
+    public void openServer(Address address, Implementations code, ForegroundServers foreground, Routes routes) {
+        for (Group group : allGroups(code)) {
+            int position = group.servers().indexOf(address);
+            if (position >= 0) {
+                foreground.open(
+                        group.definition().apply(position + 1),
+                        group.directories().get(position),
+                        routes);
+            }
+        }
+    }
+
+    /** A copy of this sharded cluster with one more group, which is as large as the first and has free ports. */
+    public LocalCluster withGroup(long gid) {
+        SortedMap<Long, List<Address>> more = new TreeMap<>(groups);
+        more.put(gid, localAddresses(groups.get(groups.firstKey()).size(), 0));
+        return new LocalCluster(folder, configServers, more, buckets);
+    }
+
+    /** The addresses and data directories of a group, and the definition of its server with a given id. */
+    private record Group(List<Address> servers, List<Path> directories, IntFunction<ServerDefinition> definition) {
         boolean hasData() {
             return directories.stream().anyMatch(directory -> Files.exists(directory.resolve("FORMAT")));
         }
@@ -229,15 +259,20 @@ public record LocalCluster(
         if (!isSharded()) {
             List<Address> servers = groups.get(ClusterFile.SINGLE_GID);
             return List.of(new Group(
+                    servers,
                     directories("kv-", servers),
-                    id -> ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT)));
+                    id -> code.contains(ServiceFactory.class)
+                            ? ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT)
+                            : RaftOnlyServer.define(code.raft(), id, servers)));
         }
         List<Group> all = new ArrayList<>();
         all.add(new Group(
+                configServers,
                 directories("config-", configServers),
                 id -> ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.BATCHED, buckets)));
         ShardOptions options = ShardOptions.DEFAULT.withService(ServiceOptions.BATCHED);
         groups.forEach((gid, servers) -> all.add(new Group(
+                servers,
                 directories("shard-" + gid + "-", servers),
                 id -> ProcessLayers.shardServer(code).define(gid, id, servers, configServers, options))));
         return all;

@@ -52,7 +52,8 @@ public final class ShardedStatusQuery {
             long bytes,
             String note,
             @JsonIgnore Source source) {
-        private static BucketInfo of(BucketState state) {
+        /** Converts what a server has replied. */
+        public static BucketInfo of(BucketState state) {
             return new BucketInfo(
                     state.getBucket(),
                     state.getStatus().name().toLowerCase(Locale.ROOT),
@@ -175,7 +176,8 @@ public final class ShardedStatusQuery {
         }
     }
 
-    private static ShardGroupStatus queryGroup(long gid, List<Address> servers) {
+    /** Queries the servers of one group. */
+    public static ShardGroupStatus queryGroup(long gid, List<Address> servers) {
         StatusQuery.GroupStatus examined = StatusQuery.examine(servers);
         Optional<String> wrongAddresses = examined.servers().stream().anyMatch(StatusQuery.ServerStatus::reachable)
                 ? ChangeCheck.findOtherServer(gid, examined.servers())

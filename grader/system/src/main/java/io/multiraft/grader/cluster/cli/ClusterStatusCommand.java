@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 
 /** Shows the status of all servers of a cluster. */
 @Command(name = "status")
-final class ClusterStatusCommand extends Subcommand {
+public final class ClusterStatusCommand extends Subcommand {
     private static final int POLL_INTERVAL_MILLIS = 200;
 
     @Mixin

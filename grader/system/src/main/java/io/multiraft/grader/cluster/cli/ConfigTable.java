@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Formats a configuration as a table with one line for each group and one for unassigned buckets. */
-final class ConfigTable {
+public final class ConfigTable {
     private static final int COLUMNS = 4;
 
     private final List<List<String>> rows = new ArrayList<>();
@@ -21,7 +21,7 @@ final class ConfigTable {
     private ConfigTable() {}
 
     /** Returns the version and the table of {@code config}. */
-    static String format(Config config) {
+    public static String format(Config config) {
         ConfigTable table = new ConfigTable();
         table.rows.add(List.of(Text.format("cluster.configuration-columns").split(",", -1)));
         Map<Long, List<Integer>> owned = new TreeMap<>();

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A headless Chromium, controlled over the DevTools protocol. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern PORT = Pattern.compile("DevTools listening on ws://127\\.0\\.0\\.1:(\\d+)/");
     private static final long TIMEOUT_SECONDS = 60;
@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** The installed Chromium or Chrome; empty if there is none. */
-    static Optional<Path> executable() {
+    public static Optional<Path> executable() {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
                 .flatMap(folder -> Stream.of("chromium", "chromium-browser", "google-chrome")
                         .map(name -> Path.of(folder, name)))
@@ -59,7 +59,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Starts the browser; {@code profile} is an empty folder for its files. */
-    static Browser start(Path executable, Path profile) throws IOException, InterruptedException {
+    public static Browser start(Path executable, Path profile) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         executable.toString(),
                         "--headless=new",
@@ -161,7 +161,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Opens a page, and waits until its script has run. Returns how long this has taken, in milliseconds. */
-    double open(URI page) throws IOException, InterruptedException {
+    public double open(URI page) throws IOException, InterruptedException {
         call("Page.navigate", Map.of("url", page.toString()));
         return evaluate("""
                 new Promise((resolve) => {
@@ -171,7 +171,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Evaluates an expression in the page; waits for its result if it is a promise. */
-    JsonNode evaluate(String expression) throws IOException, InterruptedException {
+    public JsonNode evaluate(String expression) throws IOException, InterruptedException {
         JsonNode result =
                 call("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         if (result.has("exceptionDetails")) {
@@ -192,12 +192,12 @@ final class Browser implements AutoCloseable {
     }
 
     /** Everything that pages have written to the console, and all exceptions in their scripts. */
-    List<String> consoleMessages() {
+    public List<String> consoleMessages() {
         return consoleMessages;
     }
 
     /** The URLs that pages have requested. */
-    List<String> requestedUrls() {
+    public List<String> requestedUrls() {
         return requestedUrls;
     }
 

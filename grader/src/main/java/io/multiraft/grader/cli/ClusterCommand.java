@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster.cli;
+package io.multiraft.grader.cli;
 
+import io.multiraft.grader.cluster.cli.ClusterStatusCommand;
 import picocli.CommandLine.Command;
 
 /** Starts a cluster or shows its status. */
@@ -8,4 +9,4 @@ import picocli.CommandLine.Command;
         name = "cluster",
         mixinStandardHelpOptions = true,
         subcommands = {ClusterUpCommand.class, ClusterStatusCommand.class})
-public final class ClusterCommand {}
+final class ClusterCommand {}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.ServerDefinition;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The page of {@code ./lab cluster up}. {@link #open} it, pass the definition of each server through {@link
+ * #instrument}, and {@link #serve} it when the servers run.
+ */
+public final class ClusterPage {
+    private final Conditions conditions = new Conditions();
+    private final Observations observations = new Observations();
+    private final PageServer server;
+
+    private ClusterPage(PageServer server) {
+        this.server = server;
+    }
+
+    /**
+     * Opens the port of the page; 0 chooses a free one.
+     *
+     * @throws CannotRunException if the port cannot be used
+     */
+    public static ClusterPage open(int port) {
+        try {
+            return new ClusterPage(new PageServer(port));
+        } catch (IOException e) {
+            throw new CannotRunException(Text.format("clusterpage.cannot-listen", port, e.getMessage()), e);
+        }
+    }
+
+    /** A definition of the same server, which the page can watch, slow down and cut off. */
+    public ServerDefinition instrument(ServerDefinition definition) {
+        ObservedNode node = new ObservedNode(definition, conditions, observations);
+        observations.nodes().put(definition.address(), node);
+        return definition.withNode(node);
+    }
+
+    /**
+     * Begins to answer requests.
+     *
+     * @param clientCode provides the implementation of the client; it is not called before the user needs a client
+     * @param data the folder that commands must name to find the cluster; empty if it is the default one
+     * @return the address of the page, with its token
+     */
+    public URI serve(RunningCluster cluster, Function<List<Layer>, Implementations> clientCode, Optional<Path> data) {
+        Clients clients = new Clients(
+                cluster, () -> clientCode.apply(cluster.destination().layers()), conditions);
+        PageBackend backend = new PageBackend(cluster, conditions, observations, clients, new CommandLines(data));
+        server.start(backend::view, backend::perform);
+        return server.address();
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import java.util.List;
+import java.util.Map;
+
+/** Starts groups and changes the configuration of a sharded cluster. */
+record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions configs, CommandLines commands) {
+    /** More groups would not fit on the page, and each takes threads and memory. */
+    private static final int MAX_GROUPS = 12;
+
+    ActionResult perform(Action.OnGroups action) {
+        if (!cluster.layout().isSharded()) {
+            return ActionResult.failed(Text.of("clusterpage.not-sharded"));
+        } else if (action instanceof Action.Join join) {
+            return join(join.gid());
+        } else if (action instanceof Action.Leave leave) {
+            return change(ConfigCommands.leave(List.of(leave.gid())), Text.of("clusterpage.left", leave.gid()))
+                    .withCommand(commands.forCluster("config", "leave", leave.gid()));
+        } else if (action instanceof Action.Move move) {
+            return change(
+                            ConfigCommands.move(move.bucket(), move.gid()),
+                            Text.of("clusterpage.moved", move.bucket(), move.gid()))
+                    .withCommand(commands.forCluster("config", "move", move.bucket(), move.gid()));
+        }
+        return addGroup();
+    }
+
+    private ActionResult addGroup() {
+        if (cluster.layout().groups().size() >= MAX_GROUPS) {
+            return ActionResult.failed(Text.of("clusterpage.too-many-groups", MAX_GROUPS));
+        }
+        long usedGid = configs.latest().stream()
+                .flatMap(config -> config.groups().keySet().stream())
+                .reduce(0L, Math::max);
+        long gid = cluster.addGroup(usedGid);
+        LocalCluster layout = cluster.layout();
+        return ActionResult.done(Text.of("clusterpage.group-started", gid))
+                .withCommand(CommandLines.of(List.of(
+                        "server",
+                        "shard",
+                        "--gid",
+                        Long.toString(gid),
+                        "--id",
+                        "N",
+                        "--peers",
+                        CommandLines.addresses(layout.groups().get(gid)),
+                        "--config",
+                        CommandLines.addresses(layout.configServers()),
+                        "--data",
+                        "DIR")));
+    }
+
+    private ActionResult join(long gid) {
+        List<Address> members = cluster.layout().groups().get(gid);
+        if (members == null) {
+            return ActionResult.failed(Text.of("clusterpage.unknown-group", gid));
+        }
+        return change(ConfigCommands.join(Map.of(gid, members)), Text.of("clusterpage.joined", gid))
+                .withCommand(commands.forCluster("config", "join", gid, CommandLines.addresses(members)));
+    }
+
+    private ActionResult change(ConfigCommand command, Text effect) {
+        try (BlockingConfigClient client = clients.openConfigClient()) {
+            ConfigResult result = client.execute(command);
+            if (result instanceof ConfigResult.Changed changed) {
+                return ActionResult.done(Text.of("clusterpage.new-version", changed.version(), effect));
+            } else if (result instanceof ConfigResult.Refused refused) {
+                return ActionResult.failed(Text.of("cluster.change-refused", refused.message()));
+            }
+            return ActionResult.failed(Text.of(
+                    "cluster.change-may-take-effect",
+                    result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result.toString()));
+        }
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.Key2BucketID;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Puts or gets a key with a new client, as {@code ./lab kv} does, and follows the command to its log entry. */
+record KeyActions(RunningCluster cluster, Clients clients, Observations observations, CommandLines commands) {
+    private static final int MAX_SHOWN_CHARACTERS = 200;
+
+    ActionResult put(String key, String value) {
+        return execute(KvCommands.command(Operation.PUT, key, value))
+                .withCommand(commands.forCluster("kv", "put", key, value));
+    }
+
+    ActionResult get(String key) {
+        return execute(KvCommands.command(Operation.GET, key, "")).withCommand(commands.forCluster("kv", "get", key));
+    }
+
+    private ActionResult execute(KvCommand command) {
+        FollowedCommand followed = new FollowedCommand(command);
+        observations.followed().add(followed);
+        try (BlockingKvClient client = clients.openKvClient()) {
+            KvResult result = client.execute(command.getOperation(), command.getKey(), command.getValue());
+            return describe(command, result).withRoute(routeOf(followed));
+        } finally {
+            observations.followed().remove(followed);
+        }
+    }
+
+    private static ActionResult describe(KvCommand command, KvResult result) {
+        String key = shortened(command.getKey());
+        if (result instanceof KvResult.Done) {
+            return ActionResult.done(Text.of("clusterpage.stored", key));
+        } else if (result instanceof KvResult.Found found) {
+            return ActionResult.done(Text.of("clusterpage.found", key, shortened(found.value())));
+        } else if (result instanceof KvResult.NoSuchKey) {
+            return ActionResult.done(Text.of("clusterpage.no-such-key", key));
+        } else if (result instanceof KvResult.TooLarge tooLarge) {
+            return ActionResult.failed(Text.of("cluster.too-large", tooLarge.limitBytes()));
+        }
+        String reason = ((KvResult.GaveUp) result).reason();
+        return ActionResult.failed(Text.of(
+                command.getOperation() == Operation.GET ? "clusterpage.read-gave-up" : "clusterpage.write-gave-up",
+                reason));
+    }
+
+    private static String shortened(ByteString text) {
+        return Ascii.truncate(text.toStringUtf8(), MAX_SHOWN_CHARACTERS, "…");
+    }
+
+    private ActionResult.Route routeOf(FollowedCommand followed) {
+        LocalCluster layout = cluster.layout();
+        List<Text> steps = new ArrayList<>();
+        Integer bucket = layout.isSharded() ? Key2BucketID.of(followed.command().getKey(), layout.buckets()) : null;
+        if (bucket != null) {
+            steps.add(Text.of("clusterpage.route.bucket", bucket));
+        }
+        Optional<FollowedCommand.Execution> execution = followed.execution();
+        execution.ifPresent(done -> steps.addAll(stepsOf(done, followed.command(), layout)));
+        return new ActionResult.Route(
+                bucket,
+                execution.map(done -> done.address().text()).orElse(null),
+                execution
+                        .filter(done -> done.index().isPresent())
+                        .map(done -> done.index().getAsLong())
+                        .orElse(null),
+                steps.stream().map(Text::shown).toList());
+    }
+
+    private static List<Text> stepsOf(FollowedCommand.Execution execution, KvCommand command, LocalCluster layout) {
+        List<Text> steps = new ArrayList<>();
+        layout.groups().forEach((gid, members) -> {
+            if (layout.isSharded() && members.contains(execution.address())) {
+                steps.add(Text.of("clusterpage.route.group", gid));
+            }
+        });
+        steps.add(Text.of("clusterpage.route.leader", execution.server().toString()));
+        if (execution.index().isPresent()) {
+            steps.add(Text.of("clusterpage.route.index", execution.index().getAsLong()));
+        } else if (command.getOperation() == Operation.GET) {
+            steps.add(Text.of("clusterpage.route.no-entry"));
+        }
+        return steps;
+    }
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import com.google.common.net.InetAddresses;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The HTTP server of the page. It listens on the loopback interface only. Other users of the computer can reach that,
+ * so the view and the actions need a token. Other sites in the user's browser can reach it, too, so it checks the
+ * headers {@code Origin} and, against DNS rebinding, {@code Host}.
+ */
+final class PageServer implements AutoCloseable {
+    static final int MAX_BODY_BYTES = 64 << 10;
+
+    private static final String HOST = "127.0.0.1";
+    private static final int TOKEN_BYTES = 16;
+
+    /** An action can wait long for a group without a leader. The other threads remain for the view. */
+    private static final int MAX_ACTIONS = 4;
+
+    private static final int MAX_THREADS = 16;
+
+    private static final Map<String, String> HEADERS = Map.of(
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'",
+            "X-Content-Type-Options",
+            "nosniff",
+            "Referrer-Policy",
+            "same-origin",
+            "Cache-Control",
+            "no-store");
+
+    private final HttpServer http;
+    private final String token;
+    private final ThreadPoolExecutor threads =
+            new ThreadPoolExecutor(MAX_THREADS, MAX_THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    private final Semaphore actionPermits = new Semaphore(MAX_ACTIONS);
+
+    private record Response(int status, String contentType, String body) {
+        static Response json(int status, Object value) {
+            return new Response(status, "application/json", Json.toSingleLine(value));
+        }
+
+        static Response refusal(int status, Text reason) {
+            return json(status, ActionResult.failed(reason));
+        }
+    }
+
+    /**
+     * Opens the port; 0 chooses a free one. Requests wait until {@link #start}.
+     *
+     * @throws IOException if it cannot listen there
+     */
+    PageServer(int port) throws IOException {
+        System.setProperty("sun.net.httpserver.nodelay", "true"); // otherwise, each reply takes 40 ms
+        System.setProperty("sun.net.httpserver.maxReqTime", "10"); // seconds; an unfinished request blocks a thread
+        http = HttpServer.create(new InetSocketAddress(InetAddresses.forString(HOST), port), 0);
+        byte[] random = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(random);
+        token = HexFormat.of().formatHex(random);
+    }
+
+    /** The address of the page. The token is in the fragment, which a browser sends to no server. */
+    URI address() {
+        return URI.create("http://" + HOST + ":" + http.getAddress().getPort() + "/#" + token);
+    }
+
+    void start(Supplier<?> view, Function<Action, ActionResult> actions) {
+        threads.allowCoreThreadTimeOut(true);
+        http.setExecutor(threads);
+        http.createContext("/", exchange -> {
+            try (exchange) {
+                send(exchange, respondOrReport(exchange, view, actions));
+            }
+        });
+        http.start();
+    }
+
+    private Response respondOrReport(HttpExchange exchange, Supplier<?> view, Function<Action, ActionResult> actions)
+            throws IOException {
+        try {
+            return respond(exchange, view, actions);
+        } catch (RuntimeException e) {
+            return Response.refusal(
+                    HttpURLConnection.HTTP_INTERNAL_ERROR, Text.of("clusterpage.request-failed", e.toString()));
+        }
+    }
+
+    private Response respond(HttpExchange exchange, Supplier<?> view, Function<Action, ActionResult> actions)
+            throws IOException {
+        String method = exchange.getRequestMethod();
+        String path = String.valueOf(exchange.getRequestURI().getRawPath());
+        if (!isFromOwnPage(exchange.getRequestHeaders())) {
+            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.foreign-request"));
+        } else if (path.startsWith("/api/") && !hasToken(exchange.getRequestHeaders())) {
+            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.wrong-token"));
+        } else if (method.equals("GET") && path.equals("/api/view")) {
+            return Response.json(HttpURLConnection.HTTP_OK, view.get());
+        } else if (method.equals("POST") && path.equals("/api/action")) {
+            return perform(exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1), actions);
+        }
+        return Assets.find(path)
+                .filter(asset -> method.equals("GET"))
+                .map(asset -> new Response(HttpURLConnection.HTTP_OK, asset.contentType(), asset.content()))
+                .orElseGet(() -> Response.refusal(HttpURLConnection.HTTP_NOT_FOUND, Text.of("clusterpage.not-found")));
+    }
+
+    /** Browsers leave out the default port of HTTP, and the origin of a GET request of the page itself. */
+    private boolean isFromOwnPage(Headers headers) {
+        int port = http.getAddress().getPort();
+        List<String> origins = headers.getOrDefault("Origin", List.of());
+        return Stream.of(HOST, "localhost")
+                .map(name -> port == 80 ? name : name + ":" + port)
+                .anyMatch(host -> List.of(host).equals(headers.get("Host"))
+                        && origins.stream().allMatch(origin -> origin.equals("http://" + host)));
+    }
+
+    private boolean hasToken(Headers headers) {
+        return MessageDigest.isEqual(
+                ("Bearer " + token).getBytes(StandardCharsets.UTF_8),
+                String.valueOf(headers.getFirst("Authorization")).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Response perform(byte[] body, Function<Action, ActionResult> actions) {
+        if (body.length > MAX_BODY_BYTES) {
+            return Response.refusal(
+                    HttpURLConnection.HTTP_ENTITY_TOO_LARGE, Text.of("clusterpage.too-large", MAX_BODY_BYTES));
+        }
+        Optional<Action> action = Action.parse(body);
+        if (action.isEmpty()) {
+            return Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("clusterpage.no-action"));
+        }
+        // an action that repairs the cluster must not wait for those that wait for the repair
+        if (!action.get().waitsForLeader()) {
+            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
+        } else if (!actionPermits.tryAcquire()) {
+            return Response.refusal(HttpURLConnection.HTTP_UNAVAILABLE, Text.of("clusterpage.busy", MAX_ACTIONS));
+        }
+        try {
+            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
+        } finally {
+            actionPermits.release();
+        }
+    }
+
+    private static void send(HttpExchange exchange, Response response) throws IOException {
+        HEADERS.forEach(exchange.getResponseHeaders()::set);
+        exchange.getResponseHeaders().set("Content-Type", response.contentType() + "; charset=utf-8");
+        if (exchange.getRequestMethod().equals("HEAD")) {
+            exchange.sendResponseHeaders(response.status(), -1);
+            return;
+        }
+        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(response.status(), body.length);
+        exchange.getResponseBody().write(body);
+    }
+
+    @Override
+    public void close() {
+        http.stop(0);
+        threads.shutdownNow();
+    }
+}

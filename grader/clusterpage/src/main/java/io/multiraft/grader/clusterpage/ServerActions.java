@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+
+/** Crashes, restarts, cuts off and reconnects the servers of this process. */
+record ServerActions(RunningCluster cluster, Conditions conditions, Observations observations) {
+
+    ActionResult perform(Action.OnServer action) {
+        return observations.nodes().entrySet().stream()
+                .filter(node -> node.getKey().text().equals(action.server()))
+                .findFirst()
+                .map(node -> perform(
+                        action, node.getKey(), node.getValue().identity().toString()))
+                .orElseGet(() -> ActionResult.failed(Text.of("clusterpage.unknown-server", action.server())));
+    }
+
+    private ActionResult perform(Action.OnServer action, Address server, String name) {
+        if (action instanceof Action.Crash) {
+            cluster.crash(server);
+            return report(Text.of("clusterpage.crashed", name));
+        } else if (action instanceof Action.Restart) {
+            cluster.restart(server);
+            return report(Text.of("clusterpage.restarted", name));
+        } else if (action instanceof Action.CutOff) {
+            conditions.cutOff(server);
+            return report(Text.of("clusterpage.cut-off", name));
+        }
+        conditions.reconnect(server);
+        return report(Text.of("clusterpage.reconnected", name));
+    }
+
+    private ActionResult report(Text effect) {
+        observations.events().addAction(effect);
+        return ActionResult.done(effect);
+    }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// The groups: their servers with the ends of their logs, and their buckets.
+
+import { actionButton, part, redraw } from './redraw.js';
+import { html, logCell, roleName, say } from './shared.js';
+
+/**
+ * @typedef {import('./api.js').Group} Group
+ * @typedef {import('./api.js').Member} Member
+ * @typedef {{route?: ?import('./api.js').Route, bucket?: number}} Marks the followed key, and the bucket to move
+ */
+
+const BUCKET_STATUSES = ['serving', 'pulling', 'frozen'];
+const MOVE_MILLIS = 900;
+
+/**
+ * @param {import('./api.js').Raft} raft
+ * @param {?number | undefined} followedIndex
+ */
+function log(raft, followedIndex) {
+  const cells = raft.log.map(({ index, term }) => {
+    const progress = index <= raft.lastApplied ? 'applied' : index <= raft.commitIndex ? 'committed' : 'appended';
+    return logCell(index, term, index === followedIndex ? [progress, 'followed'] : [progress]);
+  });
+  const title = say('indices', { lastIndex: raft.lastIndex, commitIndex: raft.commitIndex, appliedIndex: raft.lastApplied });
+  return html('div', { class: 'log', title }, cells.length ? cells.reverse() : say('empty-log'));
+}
+
+/** @param {Member} server */
+function serverButtons({ address: server, local, down, cutOff }) {
+  if (!local) return [say('other-process')];
+  return [down ? 'restart' : 'crash', cutOff ? 'reconnect' : 'cut-off'].map((action) => actionButton(say(action), { action, server }));
+}
+
+/**
+ * @param {Member} server
+ * @param {?number | undefined} followedIndex
+ */
+function serverCard(server, followedIndex) {
+  const { raft } = server;
+  const role = server.down ? say('legend-crash') : raft ? roleName(raft.role) : say('starting');
+  return html(
+    'div',
+    { class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`, 'data-address': server.address },
+    html('div', { class: 'state' }, html('b', { title: server.address }, server.name), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
+    raft ? log(raft, followedIndex) : html('div', { class: 'log failure' }, server.failure ?? ''),
+    html('div', { class: 'buttons' }, serverButtons(server)),
+    server.cutOff ? html('span', { class: 'badge' }, say('is-cut-off')) : '',
+  );
+}
+
+/**
+ * @param {import('./api.js').Bucket} bucket
+ * @param {Marks} marks
+ */
+function tile({ bucket, status, records, note }, marks) {
+  const words = BUCKET_STATUSES.includes(status) ? say(`legend-${status}`) : status;
+  return html(
+    'button',
+    {
+      type: 'button',
+      class: `tile ${status}${marks.route?.bucket === bucket ? ' followed' : ''}`,
+      'data-bucket': bucket,
+      'aria-pressed': String(marks.bucket === bucket),
+      title: [say('bucket-details', { bucket, status: words, count: records }), note].join(' ').trim(),
+    },
+    String(bucket),
+  );
+}
+
+/**
+ * @param {Group} group
+ * @param {Marks} marks
+ */
+function buckets(group, marks) {
+  const { bucket } = marks;
+  const canReceive = bucket !== undefined && group.joined && !group.buckets.some((each) => each.bucket === bucket && each.status !== 'frozen');
+  return html(
+    'div',
+    { class: 'buckets' },
+    group.buckets.length ? group.buckets.map((each) => tile(each, marks)) : html('span', {}, say('no-buckets')),
+    group.moreBuckets ? html('span', {}, say('more-buckets', { count: group.moreBuckets })) : '',
+    canReceive ? actionButton(say('move-here', { bucket }), { action: 'move', bucket, gid: group.gid }) : '',
+  );
+}
+
+/**
+ * @param {Group} group
+ * @param {Marks} marks
+ */
+function servers(group, { route }) {
+  const followedIndex = group.servers.some(({ address }) => address === route?.server) ? route?.index : undefined;
+  return html('div', { class: 'servers' }, group.servers.map((server) => serverCard(server, followedIndex)));
+}
+
+/**
+ * @param {Group} group
+ * @param {Marks} marks
+ */
+function shardGroup(group, marks) {
+  const { gid, joined, configVersion } = group;
+  const action = joined ? 'leave' : 'join';
+  const version = !joined ? say('not-joined') : configVersion === null ? '' : say('at-version', { version: configVersion });
+  return html(
+    'section',
+    { class: `group${joined ? '' : ' outside'}`, 'data-gid': gid },
+    html('h2', {}, say('group', { gid }), html('small', {}, version), actionButton(say(action), { action, gid })),
+    servers(group, marks),
+    buckets(group, marks),
+  );
+}
+
+/** The tiles in the groups that own their buckets, by bucket. */
+function ownedTiles() {
+  const tiles = /** @type {HTMLElement[]} */ ([...part('groups').querySelectorAll('.tile:not(.frozen)')]);
+  return new Map(tiles.map((element) => [element.dataset.bucket, { element, gid: element.closest('section')?.dataset.gid }]));
+}
+
+/** @type {Map<string | undefined, string | undefined>} the group in which each bucket was last seen */
+const lastOwners = new Map();
+
+/** Lets each tile that has a new owner fly there from the previous one. */
+function animateMoves() {
+  for (const [bucket, { element, gid }] of ownedTiles()) {
+    const previous = lastOwners.get(bucket);
+    lastOwners.set(bucket, gid);
+    const source = previous !== gid && part('groups').querySelector(`[data-gid="${previous}"] .buckets`);
+    if (source && !matchMedia('(prefers-reduced-motion)').matches) {
+      const [from, to] = [source.getBoundingClientRect(), element.getBoundingClientRect()];
+      element.animate({ translate: [`${from.x + from.width / 2 - to.x}px ${from.y - to.y}px`, '0 0'] }, { duration: MOVE_MILLIS, easing: 'ease-in-out' });
+    }
+  }
+}
+
+/**
+ * @param {import('./api.js').View} view
+ * @param {Marks} marks
+ */
+export function drawGroups({ configGroup, groups }, marks) {
+  const plainGroup = (/** @type {Group} */ group, /** @type {string} */ title) =>
+    html('section', { class: 'group wide', 'data-gid': group.gid }, html('h2', {}, title), servers(group, marks));
+  redraw('config-group', configGroup ? plainGroup(configGroup, say('config-group')) : undefined);
+  redraw('groups', ...groups.map((group) => (configGroup ? shardGroup(group, marks) : plainGroup(group, say('single-group')))));
+  animateMoves();
+}
+
+/** @param {boolean} isSharded */
+export function drawLegend(isSharded) {
+  redraw(
+    'legend',
+    say('legend-entry'),
+    ...['appended', 'committed', 'applied'].flatMap((progress) => [logCell(7, '2', [progress]), say(`legend-${progress}`)]),
+    ...(isSharded ? BUCKET_STATUSES : []).flatMap((status) => [html('i', { class: status }), say(`legend-${status}`)]),
+  );
+}

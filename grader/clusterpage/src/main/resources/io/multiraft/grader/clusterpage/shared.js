@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+// What this page shares with the failure page. The paths lead to these files in the source tree, where the type checker
+// looks for them. A browser ignores each `..` above the root, and `Assets` serves them at the path that remains.
+
+export { html, svg } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/elements.js';
+export { logCell } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/log-cell.js';
+export { roleName, say } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/messages.js';

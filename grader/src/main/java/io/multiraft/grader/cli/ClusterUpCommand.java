@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import io.multiraft.config.Config;
+import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.cluster.RaftOnlyClient;
+import io.multiraft.grader.cluster.cli.ConfigTable;
+import io.multiraft.grader.clusterpage.ClusterPage;
+import io.multiraft.grader.clusterpage.RunningCluster;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.transport.Routes;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Starts all servers of a cluster in this process, and the page that shows them. */
+@Command(name = "up")
+final class ClusterUpCommand extends Subcommand {
+    private static final int DEFAULT_PORT = 6081;
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_GROUPS = 100;
+    private static final int MAX_REPLICAS = 7;
+
+    /** Leaves enough ports for the three config servers and the largest possible groups. */
+    private static final int MAX_FIRST_PORT = MAX_PORT - 3 - MAX_GROUPS * MAX_REPLICAS;
+
+    @Option(names = "--groups", paramLabel = "N")
+    private Integer groups;
+
+    @Option(names = "--replicas", paramLabel = "N")
+    private Integer replicas;
+
+    @Option(names = "--buckets", paramLabel = "N")
+    private Integer buckets;
+
+    @Option(names = "--data", paramLabel = "DIR")
+    private Path data;
+
+    @Option(names = "--port", paramLabel = "N")
+    private Integer port;
+
+    @Option(names = "--route", paramLabel = "PEER=HOST:PORT")
+    private List<String> routes = List.of();
+
+    @Option(names = "--trace")
+    private boolean trace;
+
+    @Option(names = "--page-port", paramLabel = "N")
+    private Integer pagePort;
+
+    @Option(names = "--no-page")
+    private boolean noPage;
+
+    @Option(names = "--raft-only")
+    private boolean raftOnly;
+
+    @Mixin
+    private AllLayerOptions layers;
+
+    @Override
+    public Integer call() {
+        checkOptions();
+        LocalCluster cluster = loadCluster();
+        Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
+        Implementations code = loadServers(cluster);
+        Optional<ClusterPage> page = noPage
+                ? Optional.empty()
+                : Optional.of(ClusterPage.open(optional(pagePort).orElse(0)));
+        ForegroundServers foreground = new ForegroundServers(
+                out(),
+                err(),
+                trace,
+                server -> page.map(each -> each.instrument(server)).orElse(server));
+        cluster.open(code, foreground, parsedRoutes);
+        if (foreground.start() && cluster.canRun(foreground)) {
+            if (cluster.isSharded()) {
+                printLine(ConfigTable.format(cluster.joinGroupsIfNew()));
+            }
+            printLine(Text.format("cluster.running"));
+            printLine(Text.format("cluster.first-command")
+                    + folder().map(path -> " --data " + path).orElse(""));
+            RunningCluster running = new RunningCluster(cluster, code, foreground, parsedRoutes);
+            page.map(each -> each.serve(running, this::loadClient, folder()))
+                    .ifPresent(address -> printLine(Text.format("clusterpage.address", address.toString())));
+            foreground.awaitStopped();
+        }
+        return foreground.exitCode(); // servers stop only if they fail, or if the process is already exiting
+    }
+
+    private void checkOptions() {
+        check("--groups", groups, 0, MAX_GROUPS);
+        check("--replicas", replicas, 1, MAX_REPLICAS);
+        check("--buckets", buckets, 1, Config.MAX_BUCKETS);
+        check("--port", port, 0, MAX_FIRST_PORT);
+        check("--page-port", pagePort, 0, MAX_PORT);
+        if (noPage && pagePort != null) {
+            throw new IllegalArgumentException(Text.format("cluster.page-options-conflict"));
+        } else if (raftOnly && (groups != null || buckets != null)) {
+            throw new IllegalArgumentException(Text.format("cluster.raft-only-has-no-groups"));
+        }
+    }
+
+    private static void check(String option, Integer value, int min, int max) {
+        if (value != null && (value < min || value > max)) {
+            throw new IllegalArgumentException(Text.format("usage.out-of-range", option, min, max, value));
+        }
+    }
+
+    /** The folder of the cluster; empty if it is the one in which clients look by default. */
+    private Optional<Path> folder() {
+        return Optional.ofNullable(data)
+                .or(() -> raftOnly ? Optional.of(defaultFolder().resolveSibling("raft-only")) : Optional.empty());
+    }
+
+    private static Path defaultFolder() {
+        return ClusterFile.defaultFolder(LabHome.path());
+    }
+
+    private LocalCluster loadCluster() {
+        LocalCluster.Shape shape = new LocalCluster.Shape(
+                raftOnly ? OptionalInt.of(0) : optional(groups), optional(replicas), optional(buckets), optional(port));
+        LocalCluster cluster =
+                LocalCluster.loadOrCreate(folder().orElseGet(ClusterUpCommand::defaultFolder), shape, DEFAULT_PORT);
+        if (!cluster.isSharded() && buckets != null) {
+            throw new IllegalArgumentException(Text.format("cluster.no-buckets"));
+        }
+        return cluster;
+    }
+
+    /** A Raft counts as unfinished until step 2D. With {@code --raft-only}, the reference must not replace it. */
+    private Implementations loadServers(LocalCluster cluster) {
+        return raftOnly
+                ? new Implementations(new LayerCompiler(LabHome.path()).compile(layers.choice(), List.of(Layer.RAFT)))
+                : layers.loadRunnable(cluster.layers(), this::printNotice);
+    }
+
+    private Implementations loadClient(List<Layer> clientLayers) {
+        return raftOnly ? RaftOnlyClient.implementations() : layers.loadRunnable(clientLayers, notice -> {});
+    }
+
+    private static OptionalInt optional(Integer number) {
+        return number == null ? OptionalInt.empty() : OptionalInt.of(number);
+    }
+}
