@@ -38,7 +38,7 @@ final class PageServer implements AutoCloseable {
     private static final int TOKEN_BYTES = 16;
 
     /** An action can wait long for a group without a leader. The other threads remain for the view. */
-    private static final int MAX_ACTIONS = 4;
+    static final int MAX_WAITING_ACTIONS = 4;
 
     private static final int MAX_THREADS = 16;
 
@@ -56,7 +56,7 @@ final class PageServer implements AutoCloseable {
     private final String token;
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(MAX_THREADS, MAX_THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
-    private final Semaphore actionPermits = new Semaphore(MAX_ACTIONS);
+    private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
 
     private record Response(int status, String contentType, String body) {
         static Response json(int status, Object value) {
@@ -156,7 +156,8 @@ final class PageServer implements AutoCloseable {
         if (!action.get().waitsForLeader()) {
             return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
         } else if (!actionPermits.tryAcquire()) {
-            return Response.refusal(HttpURLConnection.HTTP_UNAVAILABLE, Text.of("clusterpage.busy", MAX_ACTIONS));
+            return Response.refusal(
+                    HttpURLConnection.HTTP_UNAVAILABLE, Text.of("clusterpage.busy", MAX_WAITING_ACTIONS));
         }
         try {
             return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));

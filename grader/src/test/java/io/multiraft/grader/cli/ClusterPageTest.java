@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static io.multiraft.grader.cli.RealServers.lab;
+import static io.multiraft.grader.cli.RealServers.outputOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.timeline.Browser;
+import io.multiraft.shard.Key2BucketID;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The page of {@code ./lab cluster up} in Chromium, with real servers. The tests wait for what must eventually happen,
+ * and do not depend on who wins an election.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class ClusterPageTest {
+    private static final String KEY = "<img src=x>";
+    private static final String VALUE = "</script><b>\"'&amp; {key}";
+
+    /** What the page says about servers, buckets and the configuration, in the format of {@link #linesOfStatus}. */
+    private static final String LINES_OF_PAGE = """
+            [...document.querySelectorAll('.group:not(.outside) .server')].map((server) => [
+              server.dataset.address,
+              ...['b', '.role', '.term'].map((part) => server.querySelector(part).textContent),
+              server.querySelector('.log').title,
+              server.querySelector('.cell.applied small')?.textContent ?? 0,
+            ].join(' | '))
+            .concat([...document.querySelectorAll('.tile')].map((tile) =>
+              `${tile.closest('.group').dataset.gid} | ${tile.textContent} | ${tile.classList[1]}`))
+            .concat([...document.querySelectorAll('#versions tbody tr:first-child')].map((row) =>
+              [...row.cells].map((cell) => cell.textContent).join(' | ')))""";
+
+    @TempDir
+    private static Path profile;
+
+    private static Browser browser;
+
+    @RegisterExtension
+    private final RealServers servers = new RealServers();
+
+    @TempDir
+    private Path folder;
+
+    @AfterAll
+    static void closeTheBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    private static void requireBrowser() throws IOException, InterruptedException {
+        Optional<Path> executable = Browser.executable();
+        Assumptions.assumeTrue(executable.isPresent(), "Chromium is not installed");
+        if (browser == null) {
+            browser = Browser.start(executable.get(), profile);
+        }
+        browser.evaluate("delete document.body.dataset.ready");
+    }
+
+    private String data() {
+        return folder.resolve("cluster").toString();
+    }
+
+    private static URI open(LabProcess cluster) throws IOException, InterruptedException {
+        URI address = URI.create(cluster.awaitLine("http://").replaceFirst(".*http://", "http://"));
+        browser.open(address);
+        browser.consoleMessages().clear(); // the page of another test has lost its cluster
+        browser.requestedUrls().clear();
+        return address;
+    }
+
+    @Test
+    void theTourLosesNoWriteAndThePageAgreesWithTheStatus() throws Exception {
+        requireBrowser();
+        LabProcess cluster = servers.start("cluster up --port 0 --groups 1 --buckets 4", Path.of(data()));
+        URI address = open(cluster);
+        assertThat(textOf("#tour h2")).isEqualTo("Tour 1/7: groups and logs");
+        assertAgreesWithStatus();
+
+        goToStep("key");
+        assertThat(execute("put")).isEqualTo("The key \"" + KEY + "\" is stored.");
+        int bucket = Key2BucketID.of(ByteString.copyFromUtf8(KEY), 4);
+        assertThat(textOf("#result .steps"))
+                .matches("bucket " + bucket + " → group 1 → leader shard 1-\\d → index \\d+");
+        assertThat(textOf("#result code")).startsWith("./lab kv put '" + KEY + "' ");
+        assertThat(textOf(".tile.followed")).isEqualTo("" + bucket);
+
+        goToStep("load");
+        act("[data-action=load]");
+        awaitWritesReadBack();
+
+        goToStep("election");
+        act("#speed :nth-child(2)");
+        await("#speed :nth-child(2)[aria-pressed=true]");
+        act("[data-gid='1'] .leader [data-action=crash]");
+        await("[data-gid='1']:has(.down):has(.leader)");
+        act("[data-action=restart]");
+        await("[data-gid='1']:not(:has(.down))");
+
+        goToStep("partition");
+        act("[data-gid='1'] .leader [data-action=cut-off]");
+        await("[data-gid='1']:has(.cut-off):has(.leader:not(.cut-off))");
+        act("[data-action=reconnect]");
+
+        goToStep("handover");
+        act("[data-action=add-group]");
+        act("[data-action=join]");
+        await("[data-gid='2'] .tile.serving ~ .tile.serving");
+
+        goToStep("end");
+        act("#speed :first-child");
+        moveTheKeyAndLetGroup1Leave(bucket);
+        awaitWritesReadBack();
+        act("[data-action=load]");
+        assertThat(textOf("#load-counts")).endsWith(", 0 lost");
+        assertThat(execute("get")).isEqualTo("The key \"" + KEY + "\" has the value \"" + VALUE + "\".");
+        assertThat(outputOf("kv get --impl reference", KEY, "--data", data())).isEqualTo(VALUE + "\n");
+        assertAgreesWithStatus();
+
+        assertThat(browser.evaluate("document.querySelectorAll('img, #result b').length")
+                        .asInt())
+                .isZero();
+        assertThat(browser.consoleMessages()).isEmpty();
+        assertThat(List.copyOf(browser.requestedUrls()))
+                .allMatch(url -> url.startsWith(address.resolve("/").toString()));
+        assertThat(Json.read(Path.of(data(), "cluster.json"), JsonNode.class).get("groups"))
+                .hasSize(2);
+    }
+
+    private static void moveTheKeyAndLetGroup1Leave(int bucket) throws Exception {
+        await("#groups:not(:has(.frozen, .pulling))");
+        click(".tile[data-bucket='" + bucket + "']");
+        assertThat(act("[data-action=move]")).startsWith("Version 3: bucket " + bucket + " belongs to group ");
+        assertThat(act("[data-gid='1'] [data-action=leave]")).isEqualTo("Version 4: group 1 has left.");
+        await(".outside[data-gid='1']:not(:has(.tile))");
+    }
+
+    @Test
+    void aStudentWhoHasOnlyFinishedLab1WatchesThatRaftInChinese() throws Exception {
+        requireBrowser();
+        String student = folder.resolve("student").toString();
+        outputOf("skeleton --up-to 1D", student);
+        try (LabProcess cluster = LabProcess.start(
+                "cluster", "up", "--raft-only", "--port", "0", "--data", data(), "--impl", student, "--lang", "zh")) {
+            open(cluster);
+            assertThat(textOf("#tour h2")).isEqualTo("导览 1/6：分组和日志");
+            assertThat(execute("put")).contains(KEY, "已写入");
+
+            for (int i = 0; i < 3; i++) {
+                act("[data-action=crash]");
+                awaitTrue("document.querySelectorAll('.down').length > " + i);
+            }
+            for (int i = 2; i >= 0; i--) {
+                act("[data-action=restart]");
+                awaitTrue("document.querySelectorAll('.down').length <= " + i);
+            }
+            assertThat(execute("get")).contains(VALUE);
+            assertThat(browser.consoleMessages()).isEmpty();
+            cluster.kill();
+            await("#problem:not(:empty)");
+        }
+    }
+
+    @Test
+    void withoutThePageNoAddressIsPrinted() throws Exception {
+        LabProcess cluster = servers.start("cluster up --no-page --port 0 --groups 0 --replicas 1", Path.of(data()));
+        cluster.awaitLine("./lab kv put");
+        outputOf("kv put a 1 --impl reference --data", data());
+        cluster.terminate();
+        assertThat(cluster.out()).noneMatch(line -> line.contains("http://"));
+    }
+
+    @Test
+    void aPagePortThatIsInUseIsReportedBeforeAnyServerStarts() throws IOException {
+        try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            LabCommand up =
+                    lab("cluster up --impl reference --port 0 --page-port " + used.getLocalPort(), "--data", data());
+            assertThat(up.exitCode()).isEqualTo(2);
+            assertThat(up.err()).hasLineCount(1).contains("cannot serve the page on port " + used.getLocalPort());
+            assertThat(Path.of(data())).doesNotExist();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--page-port 65536", "--page-port 0 --no-page", "--raft-only --groups 2"})
+    void wrongOptionsGetOneLine(String options) {
+        LabCommand up = lab("cluster up " + options, "--data", data());
+        assertThat(up.exitCode()).isEqualTo(2);
+        assertThat(up.err()).hasLineCount(1).startsWith("lab: " + options.substring(0, options.indexOf(' ')));
+    }
+
+    /** An election can happen at any time, so this compares until both agree. It reports the last difference. */
+    private void assertAgreesWithStatus() throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        List<String> page = new ArrayList<>();
+        List<String> status;
+        do {
+            JsonNode json = Json.parse(
+                    lab("cluster status --json --wait 60 --data", data()).out(), JsonNode.class);
+            status = linesOfStatus(json);
+            page.clear();
+            browser.evaluate(LINES_OF_PAGE).forEach(line -> page.add(line.asText()));
+        } while (!Set.copyOf(page).equals(Set.copyOf(status)) && System.nanoTime() - deadline < 0);
+        assertThat(page).hasSize(3 + 3 + 4 + 1).containsExactlyInAnyOrderElementsOf(status);
+    }
+
+    private static List<String> linesOfStatus(JsonNode status) {
+        List<String> lines = new ArrayList<>();
+        status.at("/configServers/servers").forEach(server -> lines.add(lineOf(server)));
+        for (Map.Entry<String, JsonNode> group : status.path("groups").properties()) {
+            group.getValue().at("/servers/servers").forEach(server -> lines.add(lineOf(server)));
+            group.getValue()
+                    .path("buckets")
+                    .forEach(bucket -> lines.add(group.getKey() + " | " + bucket.path("bucket") + " | "
+                            + bucket.path("status").asText()));
+        }
+        List<String> config = new ArrayList<>(List.of("version " + status.at("/config/Version")));
+        status.at("/config/Buckets").forEach(gid -> config.add(gid.asText()));
+        lines.add(String.join(" | ", config));
+        return lines;
+    }
+
+    private static String lineOf(JsonNode server) {
+        return "%s | %s | %s | term %s | last index %s, committed up to %s, applied up to %s | %7$s"
+                .formatted(Stream.of("address", "server", "role", "term", "lastIndex", "commitIndex", "lastApplied")
+                        .map(field -> server.path(field).asText())
+                        .toArray());
+    }
+
+    /** Waits until the load has read back as many writes as it has acknowledged so far, and at least one. */
+    private static void awaitWritesReadBack() throws Exception {
+        String counts = "(document.getElementById('load-counts').textContent.match(/\\d+/g) ?? [0, 0])";
+        awaitTrue(counts + "[1] > " + browser.evaluate(counts + "[0]").asText());
+    }
+
+    private static void goToStep(String name) throws Exception {
+        click("#tour-next");
+        assertThat(browser.evaluate("document.body.dataset.tour").asText()).isEqualTo(name);
+    }
+
+    /** Puts or gets the key, and returns the message of the page. */
+    private static String execute(String operation) throws Exception {
+        browser.evaluate("document.querySelector('[name=key]').value = " + Json.toSingleLine(KEY));
+        browser.evaluate("document.querySelector('[name=value]').value = " + Json.toSingleLine(VALUE));
+        return act("[value=" + operation + "]");
+    }
+
+    /** Clicks the button of an action that must succeed, and returns the message of the page. */
+    private static String act(String selector) throws Exception {
+        click(selector);
+        await("#result :is(.done, .failed)");
+        assertThat(textOf("#result .failed")).as(selector).isEmpty();
+        return textOf("#result .done");
+    }
+
+    private static void click(String selector) throws Exception {
+        awaitTrue("((button) => (button?.click(), button))(" + find(selector) + ")");
+    }
+
+    private static void await(String selector) throws Exception {
+        awaitTrue(find(selector));
+    }
+
+    private static void awaitTrue(String expression) throws Exception {
+        while (!browser.evaluate("Boolean(" + expression + ")").asBoolean()) {
+            Thread.sleep(50);
+        }
+    }
+
+    private static String textOf(String selector) throws Exception {
+        return browser.evaluate(find(selector) + "?.textContent ?? ''").asText();
+    }
+
+    private static String find(String selector) {
+        return "document.querySelector(" + Json.toSingleLine(selector) + ")";
+    }
+}
