@@ -83,21 +83,28 @@ final class CheckedLoad {
             this.host = host;
         }
 
-        /** Checks and writes one key of a client, and goes on to its next key after a pause. */
+        /**
+         * Writes one key of a client, checks another one, and goes on after a pause. If each write followed a read of
+         * its key, none would reach a leader that is cut off, because the read would get no result.
+         */
         void visit(int client, int keyNumber) {
-            String key = KEY_PREFIX + (client * KEYS_PER_CLIENT + keyNumber);
-            CompletableFuture<?> unused = check(client, key)
-                    .thenCompose(done -> write(client, key))
+            int next = (keyNumber + 1) % KEYS_PER_CLIENT;
+            CompletableFuture<?> unused = write(client, keyOf(client, keyNumber))
+                    .thenCompose(done -> check(client, keyOf(client, keyNumber + KEYS_PER_CLIENT / 2)))
                     .whenCompleteAsync(
                             (done, error) -> {
                                 if (running && error == null) {
-                                    visit(client, (keyNumber + 1) % KEYS_PER_CLIENT);
+                                    visit(client, next);
                                 } else if (running) {
                                     failure = Throwables.getRootCause(error).toString();
                                     stop();
                                 }
                             },
                             CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+        }
+
+        private static String keyOf(int client, int keyNumber) {
+            return KEY_PREFIX + (client * KEYS_PER_CLIENT + keyNumber % KEYS_PER_CLIENT);
         }
 
         private CompletableFuture<Void> check(int client, String key) {

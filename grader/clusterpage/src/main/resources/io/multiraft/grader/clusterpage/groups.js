@@ -38,14 +38,14 @@ function serverButtons({ address: server, local, down, cutOff }) {
  */
 function serverCard(server, followedIndex) {
   const { raft } = server;
+  const kind = server.name.slice(0, server.name.indexOf(' ') + 1);
   const role = server.down ? say('legend-crash') : raft ? roleName(raft.role) : say('starting');
   return html(
     'div',
     { class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`, 'data-address': server.address },
-    html('div', { class: 'state' }, html('b', { title: server.address }, server.name), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
+    html('div', { class: 'state' }, html('b', { title: server.address }, html('span', { class: 'kind' }, kind), server.name.slice(kind.length)), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
     raft ? log(raft, followedIndex) : html('div', { class: 'log failure' }, server.failure ?? ''),
     html('div', { class: 'buttons' }, serverButtons(server)),
-    server.cutOff ? html('span', { class: 'badge' }, say('is-cut-off')) : '',
   );
 }
 
@@ -74,12 +74,14 @@ function tile({ bucket, status, records, note }, marks) {
  */
 function buckets(group, marks) {
   const { bucket } = marks;
+  const version = group.configVersion === null ? '' : say('at-version', { version: group.configVersion });
   const canReceive = bucket !== undefined && group.joined && !group.buckets.some((each) => each.bucket === bucket && each.status !== 'frozen');
   return html(
     'div',
     { class: 'buckets' },
     group.buckets.length ? group.buckets.map((each) => tile(each, marks)) : html('span', {}, say('no-buckets')),
     group.moreBuckets ? html('span', {}, say('more-buckets', { count: group.moreBuckets })) : '',
+    html('small', {}, group.joined ? version : say('not-joined')),
     canReceive ? actionButton(say('move-here', { bucket }), { action: 'move', bucket, gid: group.gid }) : '',
   );
 }
@@ -98,13 +100,12 @@ function servers(group, { route }) {
  * @param {Marks} marks
  */
 function shardGroup(group, marks) {
-  const { gid, joined, configVersion } = group;
+  const { gid, joined } = group;
   const action = joined ? 'leave' : 'join';
-  const version = !joined ? say('not-joined') : configVersion === null ? '' : say('at-version', { version: configVersion });
   return html(
     'section',
     { class: `group${joined ? '' : ' outside'}`, 'data-gid': gid },
-    html('h2', {}, say('group', { gid }), html('small', {}, version), actionButton(say(action), { action, gid })),
+    html('h2', {}, say('group', { gid }), actionButton(say(action), { action, gid })),
     servers(group, marks),
     buckets(group, marks),
   );
@@ -150,6 +151,8 @@ export function drawLegend(isSharded) {
     'legend',
     say('legend-entry'),
     ...['appended', 'committed', 'applied'].flatMap((progress) => [logCell(7, '2', [progress]), say(`legend-${progress}`)]),
+    html('i', { class: 'cut-off' }),
+    say('is-cut-off'),
     ...(isSharded ? BUCKET_STATUSES : []).flatMap((status) => [html('i', { class: status }), say(`legend-${status}`)]),
   );
 }
