@@ -47,6 +47,7 @@ public final class StudentRepository {
             "docs/grader.md",
             "docs/computers.md",
             "docs/running.md",
+            "docs/cluster-page.md",
             "docs/live.md");
 
     /** Only for students who do lab 4: the walk-through needs the complete system. */
