@@ -2,6 +2,8 @@
 package io.multiraft.kv;
 
 import io.grpc.ServiceDescriptor;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.kv.rpc.KvServiceGrpc;
@@ -28,8 +30,15 @@ public record KvLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory 
      * @param members the addresses of all servers in the group
      */
     public ServerDefinition define(int id, List<Address> members, ServiceOptions options, KvLimits limits) {
-        KvServer server = new KvServer(service.create(raft, members, store.create(limits), options));
-        NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(id));
-        return ServerDefinition.groupMember(identity, id, members, SERVICES, server, server::status);
+        return define(GroupPosition.of(id, members), options, limits);
+    }
+
+    /** Like {@link #define(int, List, ServiceOptions, KvLimits)}, also for a server that joins a running group. */
+    public ServerDefinition define(GroupPosition position, ServiceOptions options, KvLimits limits) {
+        RaftAccess access = new RaftAccess(raft, position);
+        KvServer server =
+                new KvServer(service.create(access, position.membersWithSelf(), store.create(limits), options));
+        NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(position.id()));
+        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status);
     }
 }

@@ -17,8 +17,12 @@ public record ServiceOptions(RaftOptions raft, Duration requestTimeout, long com
     public static final ServiceOptions DEFAULT =
             new ServiceOptions(RaftOptions.DEFAULT, Duration.ofSeconds(2), 8 << 20);
 
-    /** The options of real servers: like {@link #DEFAULT}, but with {@link RaftOptions#batchProposals}. */
+    /** Like {@link #DEFAULT}, but with {@link RaftOptions#batchProposals}. */
     public static final ServiceOptions BATCHED = DEFAULT.withRaft(RaftOptions.DEFAULT.withBatchedProposals());
+
+    /** The options of real servers: like {@link #BATCHED}, but with {@link RaftOptions#preVote}. */
+    public static final ServiceOptions REAL_SERVERS =
+            BATCHED.withRaft(BATCHED.raft().withPreVote());
 
     public ServiceOptions {
         if (requestTimeout.isNegative() || requestTimeout.isZero()) {

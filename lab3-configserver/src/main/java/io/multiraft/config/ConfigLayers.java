@@ -3,6 +3,8 @@ package io.multiraft.config;
 
 import io.grpc.ServiceDescriptor;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.node.Address;
@@ -29,9 +31,15 @@ public record ConfigLayers(RaftFactory raft, ServiceFactory service, ConfigFacto
      * @param nBuckets the cluster's number of buckets, from 1 to {@link Config#MAX_BUCKETS}; the same for all members
      */
     public ServerDefinition define(int id, List<Address> members, ServiceOptions options, int nBuckets) {
-        ConfigServer server =
-                new ConfigServer(service.create(raft, members, config.create(nBuckets), options), nBuckets);
-        NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(id));
-        return ServerDefinition.groupMember(identity, id, members, SERVICES, server, server::status);
+        return define(GroupPosition.of(id, members), options, nBuckets);
+    }
+
+    /** Like {@link #define(int, List, ServiceOptions, int)}, also for a server that joins a running group. */
+    public ServerDefinition define(GroupPosition position, ServiceOptions options, int nBuckets) {
+        RaftAccess access = new RaftAccess(raft, position);
+        ConfigServer server = new ConfigServer(
+                service.create(access, position.membersWithSelf(), config.create(nBuckets), options), nBuckets);
+        NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(position.id()));
+        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status);
     }
 }

@@ -5,6 +5,8 @@ import io.grpc.ServiceDescriptor;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.host.membership.ConfigLink;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.kv.KvStoreFactory;
@@ -34,12 +36,20 @@ public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFacto
      */
     public ServerDefinition define(
             long gid, int id, List<Address> members, List<Address> configServers, ShardOptions options) {
+        return define(gid, GroupPosition.of(id, members), configServers, options);
+    }
+
+    /** Like {@link #define(long, int, List, List, ShardOptions)}, also for a server that joins a running group. */
+    public ServerDefinition define(
+            long gid, GroupPosition position, List<Address> configServers, ShardOptions options) {
+        RaftAccess access = new RaftAccess(raft, position);
+        ShardLayers layers = new ShardLayers(access, service, store, shard);
         ConfigLink link = new ConfigLink(gid, configServers);
         ConfigClient configClient = new ReportingConfigClient(
                 RetryingConfigClient.learningServers(configServers, options.configClient()), gid, link);
-        ShardServer server = new ShardServer(this, gid, members, configClient, options);
-        NodeIdentity identity = new NodeIdentity(KIND, gid + "-" + id);
-        return ServerDefinition.groupMember(identity, id, members, SERVICES, server, server::status)
+        ShardServer server = new ShardServer(layers, gid, position.membersWithSelf(), configClient, options);
+        NodeIdentity identity = new NodeIdentity(KIND, gid + "-" + position.id());
+        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)
                 .withConfigLink(link);
     }
 }

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.cli.SubmitCommand;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.cli.ClusterCommand;
 import io.multiraft.grader.cluster.cli.ConfigClientCommand;
+import io.multiraft.grader.cluster.cli.GroupAdminCommand;
 import io.multiraft.grader.cluster.cli.KvCommand;
 import io.multiraft.grader.cluster.cli.ServerCommand;
 import io.multiraft.grader.console.Arguments;
@@ -69,6 +70,7 @@ public final class Lab implements Callable<Integer> {
             KvCommand.class,
             ConfigClientCommand.class,
             ClusterCommand.class,
+            GroupAdminCommand.class,
             BenchCommand.class,
             LiveCommand.class);
 

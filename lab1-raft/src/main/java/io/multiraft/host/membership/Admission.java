@@ -12,29 +12,29 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides from one round of greetings whether a server with an empty directory may become a member. It may if no other
- * directory can have been admitted at its address. ADR 19 explains why these rules are enough.
+ * Decides from one round of greetings whether one of the first servers of a group may become a member. It may if no
+ * other directory can have been admitted at its address. ADR 19 explains why these rules are enough.
  *
  * @param self the greeting of the server itself, with the members that it has met
  * @param replies the replies without a {@link Conflict}, by address
  * @param absent the addresses at which nothing listens, or at which a server with a conflict has replied
  */
-record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absent) {
+record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absent) implements AdmissionRule {
 
-    /** Whether the round allows the admission. */
-    boolean isPossible() {
+    @Override
+    public boolean isPossible() {
         return replies.size() + 1 >= Identities.majority(self.getIdentity())
                 && requiredMembers().isEmpty();
     }
 
-    /** Whether the server would begin a new cluster without having heard from all members. */
-    boolean foundsClusterWithoutAllMembers() {
+    @Override
+    public boolean foundsClusterWithoutAllMembers() {
         return identities().noneMatch(Identities::isAdmitted)
                 && replies.size() + 1 < self.getIdentity().getMembersCount();
     }
 
     /** The members that have not replied, and may be the only ones to know an earlier directory of this server. */
-    SortedSet<String> requiredMembers() {
+    private SortedSet<String> requiredMembers() {
         SortedSet<String> required = new TreeSet<>();
         identities()
                 .flatMap(server -> server.getPeersMap().entrySet().stream())
@@ -59,8 +59,24 @@ record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absen
                 && greetings().anyMatch(greeting -> greeting.getMetList().contains(address));
     }
 
-    /** The identity of the server as a member. */
-    Identity admitted() {
+    @Override
+    public String describeWait() {
+        Identity identity = self.getIdentity();
+        String subject = "the data directory of " + identity.getAddress() + " is empty, so this server does not vote";
+        Set<String> required = requiredMembers();
+        if (!required.isEmpty()) {
+            return subject + " until " + String.join(", ", required) + " has confirmed that it has not lost any data."
+                    + " Start the missing servers. If this server has never run before, you can add --first-start.";
+        }
+        List<String> silent = Identities.memberAddresses(identity).stream()
+                .filter(address -> !address.equals(identity.getAddress()) && !replies.containsKey(address))
+                .toList();
+        return subject + " until it has met a majority of its group. Start " + String.join(", ", silent)
+                + ", or check --peers.";
+    }
+
+    @Override
+    public Identity admitted() {
         Identity result = identities().reduce(self.getIdentity(), Identities::merged);
         List<String> clusters = identities()
                 .filter(Identities::isAdmitted)

@@ -7,6 +7,7 @@ import io.multiraft.host.membership.Network.Answer;
 import io.multiraft.host.membership.Network.NoReply;
 import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.KnownGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 /**
  * Ties a shard server to its config servers. It stores which directories they have, and they store those of its group
  * as soon as the group has joined. A whole group that comes back empty, or from another cluster, is noticed in this way.
+ * When the members of the group change, the config servers store that too, so that clients can find the group.
  * Throws a {@link RefusedException} from a round if the server must stop.
  */
 final class ConfigServerCheck {
@@ -36,6 +38,8 @@ final class ConfigServerCheck {
     private boolean hasHeardFromOne;
     private boolean isConfirmed;
     private boolean hasClaimed;
+    /** Index of the members of its own group that this server has last told the config servers. */
+    private long announcedIndex;
 
     ConfigServerCheck(Member member, ConfigLink link, Network network, Problems problems) {
         this.member = member;
@@ -58,8 +62,11 @@ final class ConfigServerCheck {
 
     private void runRound() {
         boolean claim = link.hasJoined() || member.identity().getMigrated();
-        boolean greets = !isConfirmed || claim != hasClaimed;
+        long membersIndex = member.identity().getCurrent().getIndex();
+        boolean greets = !isConfirmed || claim != hasClaimed || membersIndex != announcedIndex;
         hasClaimed = claim;
+        announcedIndex = membersIndex;
+        followChangedMembers();
         network.greetAll(
                 greets ? List.copyOf(servers) : List.of(),
                 address -> member.greeting().setTo(address).setClaim(claim).build(),
@@ -70,6 +77,15 @@ final class ConfigServerCheck {
                     problems.set(WAITING, describeWait());
                     network.schedule(Member.ROUND_INTERVAL, this::runRound);
                 });
+    }
+
+    /** Once the config servers have changed, those that the user has named may no longer exist. */
+    private void followChangedMembers() {
+        KnownGroup known = member.identity().getOtherGroupsMap().get(CONFIG_GROUP);
+        if (known != null && KnownGroups.hasChanged(known)) {
+            servers.clear();
+            servers.addAll(known.getMembers().getVotersList());
+        }
     }
 
     private void handleAnswers(Map<String, Answer> answers) {
@@ -94,7 +110,7 @@ final class ConfigServerCheck {
                 } else if (Identities.isEstablished(server)) {
                     matching.add(server);
                 }
-                servers.addAll(server.getMembersList());
+                servers.addAll(Identities.members(server).getVotersList());
             }
         });
         Optional<Identity> accepted = ofMajority(matching);
@@ -106,11 +122,15 @@ final class ConfigServerCheck {
         // Before its admission, a server stores nothing that its peers would adopt.
         if (accepted.isPresent() && Identities.isEstablished(member.identity())) {
             member.update(Identities.withGroupOf(member.identity(), accepted.get()));
-            boolean isRegistered = matching.stream()
-                    .allMatch(server ->
-                            server.containsOtherGroups(member.identity().getGroup()));
-            isConfirmed = others.isEmpty() && (isRegistered || !hasClaimed);
+            isConfirmed = others.isEmpty() && matching.stream().allMatch(this::isUpToDate);
         }
+    }
+
+    /** Whether a config server knows the latest members of this group, or need not know the group yet. */
+    private boolean isUpToDate(Identity configServer) {
+        KnownGroup known =
+                configServer.getOtherGroupsMap().get(member.identity().getGroup());
+        return known == null ? !hasClaimed : known.getMembers().getIndex() >= announcedIndex;
     }
 
     private String describeOtherServer(String address, Identity server) {

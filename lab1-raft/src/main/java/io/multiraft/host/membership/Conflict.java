@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param culprit the id of the directory that must not be used; empty if the two servers cannot tell which is wrong
  */
 record Conflict(String message, Optional<String> culprit) {
-    private static final String RESTORE_OR_STAY_DOWN =
-            " Put its own directory back, or leave it stopped: the group" + " works as long as a majority runs.";
+    private static final String RESTORE_OR_REPLACE = " Put its own directory back, or leave it stopped and give the"
+            + " group a new server, at another address, with ./lab group replace.";
 
     private static Optional<Conflict> mutual(String message) {
         return Optional.of(new Conflict(message, Optional.empty()));
@@ -50,10 +50,14 @@ record Conflict(String message, Optional<String> culprit) {
     }
 
     private static Optional<Conflict> ofOptions(Identity one, Identity other) {
-        return one.getGroup().equals(other.getGroup()) && one.getMembersList().equals(other.getMembersList())
+        boolean membersFit = one.getMembersList().equals(other.getMembersList())
+                || Identities.isJoining(one)
+                || Identities.isJoining(other);
+        return one.getGroup().equals(other.getGroup()) && membersFit
                 ? Optional.empty()
-                : mutual(describeOptions(one) + ", but " + describeOptions(other)
-                        + ". Start all servers of a group with the same list.");
+                : mutual(
+                        describeOptions(one) + ", but " + describeOptions(other)
+                                + ". Start all servers of a group with the same list, and a server that joins later with --join.");
     }
 
     private static String describeOptions(Identity server) {
@@ -79,11 +83,11 @@ record Conflict(String message, Optional<String> culprit) {
         Identity server = greeting.getIdentity();
         String subject = "the data directory of " + server.getAddress();
         if (!peer.containsPeers(server.getAddress())) {
-            return peer.getMigrated() && !isAdmitted(server) && !greeting.getFirstStart()
+            return peer.getMigrated() && !isAdmitted(server) && !greeting.getFirstStart() && !server.getJoined()
                     ? causedBy(
                             server,
                             subject + " is empty, but its group has data of an earlier release, which this server may"
-                                    + " have stored." + RESTORE_OR_STAY_DOWN
+                                    + " have stored." + RESTORE_OR_REPLACE
                                     + " If it has never run before, add --first-start.")
                     : Optional.empty();
         } else if (!Identities.knows(peer, server)) {
@@ -92,14 +96,14 @@ record Conflict(String message, Optional<String> culprit) {
                     subject + (isAdmitted(server) ? " belongs to cluster " + server.getCluster() : " is empty")
                             + ", but " + peer.getAddress() + " knows this server with another directory"
                             + (isAdmitted(peer) ? " of cluster " + peer.getCluster() : "")
-                            + ". A server that has lost its data must not vote." + RESTORE_OR_STAY_DOWN
+                            + ". A server that has lost its data must not vote." + RESTORE_OR_REPLACE
                             + " To begin anew, stop all servers and delete all their directories.");
         }
         return Identities.lacksStart(server, peer.getPeersOrThrow(server.getAddress()))
                 ? causedBy(
                         server,
                         subject + " is an older copy: " + peer.getAddress() + " has seen this server run after the"
-                                + " copy was made." + RESTORE_OR_STAY_DOWN
+                                + " copy was made." + RESTORE_OR_REPLACE
                                 + " To go back to a backup, restore all servers together.")
                 : Optional.empty();
     }
@@ -110,7 +114,7 @@ record Conflict(String message, Optional<String> culprit) {
         Optional<KnownGroup> otherConfig = configServersOf(other);
         if (oneConfig.isPresent()
                 && otherConfig.isPresent()
-                && !Identities.isSameGroup(oneConfig.get(), otherConfig.get())) {
+                && !KnownGroups.isSameGroup(oneConfig.get(), otherConfig.get())) {
             return mutual("the data directory of " + one.getAddress() + " belongs to cluster "
                     + oneConfig.get().getCluster() + ", but that of " + other.getAddress() + " belongs to cluster "
                     + otherConfig.get().getCluster() + ". Check --config, and start the config servers and the"
@@ -127,7 +131,9 @@ record Conflict(String message, Optional<String> culprit) {
 
     private static Optional<Conflict> ofReplacedGroup(Identity server, Identity configServer) {
         KnownGroup known = configServer.getOtherGroupsMap().get(server.getGroup());
-        return known == null || !isEstablished(server) || Identities.isSameGroup(known, Identities.asKnownGroup(server))
+        return known == null
+                        || !isEstablished(server)
+                        || KnownGroups.isSameGroup(known, Identities.asKnownGroup(server))
                 ? Optional.empty()
                 : mutual("the group '" + server.getGroup() + "' has joined with the data directories of cluster "
                         + known.getCluster() + ", but " + server.getAddress() + " has a new or another one, of cluster "

@@ -4,10 +4,14 @@ package io.multiraft.host.membership;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
 import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.raft.rpc.MemberList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Pure functions on the {@link Identity} of servers. */
 final class Identities {
@@ -25,7 +29,38 @@ final class Identities {
 
     /** The smallest number of members that are a majority of the server's group. */
     static int majority(Identity server) {
-        return server.getMembersCount() / 2 + 1;
+        return members(server).getVotersCount() / 2 + 1;
+    }
+
+    /** The latest members that the server knows to be committed. */
+    static MemberList members(Identity server) {
+        return server.hasCurrent()
+                ? server.getCurrent()
+                : MemberList.newBuilder().addAllVoters(server.getMembersList()).build();
+    }
+
+    /** The addresses of the voters and the learners among the {@link #members}. */
+    static List<String> memberAddresses(Identity server) {
+        MemberList members = members(server);
+        return Stream.concat(members.getVotersList().stream(), members.getLearnersList().stream())
+                .toList();
+    }
+
+    /** {@code server} after it has learned that {@code committed} are committed. Older members are ignored. */
+    static Identity withMembers(Identity server, MemberList committed) {
+        return committed.getIndex() > server.getCurrent().getIndex()
+                ? server.toBuilder().setCurrent(committed).build()
+                : server;
+    }
+
+    /** Whether the server waits to join a running group. Its member list then only says whom it asks first. */
+    static boolean isJoining(Identity server) {
+        return server.getJoined() && !isAdmitted(server);
+    }
+
+    /** Whether {@code server} knows that the admitted server at {@code address} has been removed from their group. */
+    static boolean knowsRemovalOf(Identity server, String address) {
+        return server.hasCurrent() && !memberAddresses(server).contains(address);
     }
 
     /**
@@ -94,11 +129,13 @@ final class Identities {
     static Identity merged(Identity server, Identity other) {
         Identity.Builder result = server.toBuilder().setMigrated(server.getMigrated() || other.getMigrated());
         directories(other).forEach((address, directory) -> add(result, address, directory));
-        result.putAllOtherGroups(other.getOtherGroupsMap()).putAllOtherGroups(server.getOtherGroupsMap());
+        other.getOtherGroupsMap()
+                .forEach((name, group) -> result.putOtherGroups(
+                        name, KnownGroups.newer(server.getOtherGroupsOrDefault(name, group), group)));
         if (isAdmitted(server) && isAdmitted(other)) {
             result.setCluster(Collections.min(List.of(server.getCluster(), other.getCluster())));
         }
-        return result.build();
+        return withMembers(result.build(), other.getCurrent());
     }
 
     /** Invariant: the id that is stored for an address never changes. */
@@ -111,27 +148,30 @@ final class Identities {
         }
     }
 
-    /** {@code server} after it has stored the group of the established server {@code other}, unless it had before. */
+    /** {@code server} after it has stored the group of the established server {@code other}. */
     static Identity withGroupOf(Identity server, Identity other) {
-        return server.containsOtherGroups(other.getGroup())
-                ? server
-                : server.toBuilder()
-                        .putOtherGroups(other.getGroup(), asKnownGroup(other))
-                        .build();
+        return withGroup(server, other.getGroup(), asKnownGroup(other));
+    }
+
+    /** {@code server} after it has stored {@code group}. A group that it knows is only replaced by a later state. */
+    static Identity withGroup(Identity server, String name, KnownGroup group) {
+        return server.toBuilder()
+                .putOtherGroups(name, KnownGroups.newer(server.getOtherGroupsOrDefault(name, group), group))
+                .build();
     }
 
     /** What other groups store about the group of an established server. */
     static KnownGroup asKnownGroup(Identity server) {
+        Set<String> addresses = new TreeSet<>(server.getMembersList());
+        addresses.addAll(directories(server).keySet());
+        addresses.addAll(memberAddresses(server));
         return KnownGroup.newBuilder()
+                .setMembers(members(server))
+                .addAllAddresses(addresses)
                 .setCluster(server.getCluster())
                 .addAllDirectories(directories(server).values().stream()
                         .map(KnownDirectory::getId)
                         .toList())
                 .build();
-    }
-
-    /** Whether both describe the same group, possibly at different times. */
-    static boolean isSameGroup(KnownGroup one, KnownGroup other) {
-        return !Collections.disjoint(one.getDirectoriesList(), other.getDirectoriesList());
     }
 }

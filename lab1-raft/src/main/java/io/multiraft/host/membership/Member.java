@@ -12,6 +12,7 @@ import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -84,6 +85,7 @@ final class Member {
     void update(Identity changed) {
         if (!changed.equals(identity)) {
             store.accept(changed);
+            toGreet.addAll(peers()); // a member that has just been removed learns of that in this way
             identity = changed;
             toGreet.addAll(peers());
         }
@@ -97,11 +99,13 @@ final class Member {
     }
 
     boolean isPeer(String address) {
-        return identity.getMembersList().contains(address) && !address.equals(identity.getAddress());
+        return peers().contains(address);
     }
 
     private List<String> peers() {
-        return identity.getMembersList().stream().filter(this::isPeer).toList();
+        return Identities.memberAddresses(identity).stream()
+                .filter(address -> !address.equals(identity.getAddress()))
+                .toList();
     }
 
     /** This server's greeting, without a receiver. */
@@ -121,6 +125,8 @@ final class Member {
             Optional<Conflict> conflict = conflictWith(request);
             if (conflict.isEmpty()) {
                 learnFrom(request);
+            } else if (isOwnFault(conflict.get())) {
+                toGreet.add(sender.getAddress()); // it may have joined at a time of which this directory knows nothing
             } else {
                 greetSoon(sender.getAddress());
             }
@@ -130,7 +136,7 @@ final class Member {
                     && conflict.filter(this::isOwnFault).isEmpty()) {
                 problems.set(sender.getAddress(), conflict.map(Conflict::message));
             }
-        } else if (request.getClaim()
+        } else if ((request.getClaim() || identity.containsOtherGroups(sender.getGroup()))
                 && identity.getGroup().equals(CONFIG_GROUP)
                 && isEstablished(identity)
                 && isEstablished(sender)
@@ -151,7 +157,7 @@ final class Member {
             return false;
         }
         learnFrom(header);
-        return true;
+        return !Identities.knowsRemovalOf(identity, header.getIdentity().getAddress());
     }
 
     /** Whether to accept a stream without a header. Among migrated members, one may still run an earlier release. */
@@ -160,8 +166,10 @@ final class Member {
     }
 
     /** Whether the sender takes this server for a member of its own group. */
-    private static boolean isFromMember(Greeting request) {
-        return request.getIdentity().getMembersList().contains(request.getTo());
+    private boolean isFromMember(Greeting request) {
+        Identity sender = request.getIdentity();
+        return sender.getGroup().equals(identity.getGroup())
+                || Identities.memberAddresses(sender).contains(request.getTo());
     }
 
     private Optional<Conflict> conflictWith(Greeting request) {
@@ -176,6 +184,9 @@ final class Member {
     /** Learns from a member with which there is no conflict. */
     private void learnFrom(Greeting other) {
         Identity peer = other.getIdentity();
+        if (Identities.isJoining(identity)) {
+            return; // it learns everything at its admission
+        }
         if (isAdmitted(peer) && (isAdmitted(identity) || Identities.knows(peer, identity))) {
             update(Identities.merged(identity, peer));
         } else if (other.getClaim()) {
@@ -186,7 +197,10 @@ final class Member {
     // ---- Rounds ----------------------------------------------------------------------------------------------------
 
     private void runRound() {
-        List<String> receivers = isAdmitted(identity) ? List.copyOf(toGreet) : peers();
+        if (!isAdmitted(identity)) {
+            toGreet.addAll(peers());
+        }
+        List<String> receivers = List.copyOf(toGreet);
         toGreet.clear();
         network.greetAll(
                 receivers,
@@ -210,14 +224,23 @@ final class Member {
             }
         });
         stopIfAtFault(conflicts, answers);
-        conflicts.forEach((address, conflict) -> problems.set(address, Optional.of(conflict.message())));
+        conflicts.entrySet().stream()
+                .filter(conflict -> isPeer(conflict.getKey()))
+                .forEach(conflict -> problems.set(
+                        conflict.getKey(), Optional.of(conflict.getValue().message())));
         replies.keySet().forEach(address -> problems.set(address, Optional.empty()));
+        identity.getPeersMap().keySet().stream()
+                .filter(address -> Identities.knowsRemovalOf(identity, address))
+                .forEach(address -> problems.set(address, Optional.empty()));
         answers.keySet().stream()
                 .filter(address -> !replies.containsKey(address) || !met.contains(address))
-                .forEach(toGreet::add);
+                .forEach(this::greetSoon);
         absent.addAll(conflicts.keySet());
-        if (!isAdmitted(identity)) {
-            tryAdmission(new Admission(greeting().build(), replies, absent));
+        if (Identities.isJoining(identity)) {
+            tryToJoin(JoinAdmission.of(identity, replies.values()), replies.values());
+        } else if (!isAdmitted(identity)) {
+            replies.values().removeIf(reply -> Identities.isJoining(reply.getIdentity()));
+            tryAdmission(new Admission(greeting().build(), replies, absent), replies.values());
         }
         if (successfulRounds == 0) {
             onSettled.run();
@@ -262,17 +285,21 @@ final class Member {
         });
     }
 
-    private void tryAdmission(Admission admission) {
+    private void tryToJoin(JoinAdmission admission, Collection<Greeting> replies) {
+        admission.requireNoVoter();
+        toGreet.addAll(admission.addresses());
+        toGreet.remove(identity.getAddress());
+        tryAdmission(admission, replies);
+    }
+
+    private void tryAdmission(AdmissionRule admission, Collection<Greeting> replies) {
         admissionPossibleSince =
                 admission.isPossible() ? admissionPossibleSince.or(() -> Optional.of(network.now())) : Optional.empty();
         boolean isSuccessful = admissionPossibleSince
                 .filter(since -> !admission.foundsClusterWithoutAllMembers() || hasElapsed(FOUNDING_DELAY, since))
                 .isPresent();
         Set<String> repliers = new TreeSet<>();
-        admission
-                .replies()
-                .values()
-                .forEach(reply -> repliers.add(reply.getIdentity().getDirectory()));
+        replies.forEach(reply -> repliers.add(reply.getIdentity().getDirectory()));
         successfulRounds = !isSuccessful ? 0 : repliers.equals(lastRepliers) ? successfulRounds + 1 : 1;
         lastRepliers = repliers;
         if (successfulRounds == ADMISSION_ROUNDS) {
@@ -280,24 +307,10 @@ final class Member {
             update(admission.admitted());
         }
         boolean isWaiting = !admission.isPossible() && hasElapsed(QUIET_PERIOD, startedAt);
-        problems.set(ADMISSION, isWaiting ? Optional.of(describeWait(admission)) : Optional.empty());
+        problems.set(ADMISSION, isWaiting ? Optional.of(admission.describeWait()) : Optional.empty());
     }
 
     private boolean hasElapsed(Duration duration, Duration since) {
         return network.now().minus(since).compareTo(duration) >= 0;
-    }
-
-    private String describeWait(Admission admission) {
-        String subject = "the data directory of " + identity.getAddress() + " is empty, so this server does not vote";
-        Set<String> required = admission.requiredMembers();
-        if (!required.isEmpty()) {
-            return subject + " until " + String.join(", ", required) + " has confirmed that it has not lost any data."
-                    + " Start the missing servers. If this server has never run before, you can add --first-start.";
-        }
-        List<String> silent = peers().stream()
-                .filter(address -> !admission.replies().containsKey(address))
-                .toList();
-        return subject + " until it has met a majority of its group. Start " + String.join(", ", silent)
-                + ", or check --peers.";
     }
 }

@@ -12,9 +12,20 @@ import java.util.Set;
  * @param peers the other members of its group
  * @param configLink present if the server belongs to a group that owns buckets
  * @param firstStart whether the user has stated that the server has never been a member of its group
+ * @param joins whether the server was started to join a running group; {@code peers} are then only asked first
  */
 public record MemberOptions(
-        String kind, Address address, Set<Address> peers, Optional<ConfigLink> configLink, boolean firstStart) {
+        String kind,
+        Address address,
+        Set<Address> peers,
+        Optional<ConfigLink> configLink,
+        boolean firstStart,
+        boolean joins) {
+    /** The options of one of the first servers of a group. */
+    public MemberOptions(
+            String kind, Address address, Set<Address> peers, Optional<ConfigLink> configLink, boolean firstStart) {
+        this(kind, address, peers, configLink, firstStart, false);
+    }
 
     /** The name of the server's group, which is unique within a cluster. */
     String group() {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import com.google.common.collect.Maps;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.multiraft.host.rpc.Greeting;
+import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.rpc.MembershipServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.storage.DurableStorage;
@@ -13,13 +16,16 @@ import io.multiraft.host.storage.IdentityRecord;
 import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.node.Address;
+import io.multiraft.raft.rpc.MemberList;
 import io.netty.channel.EventLoop;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,24 +65,34 @@ public final class Membership implements ConnectionGuard {
         Identity given = stored.toBuilder()
                 .setGroup(options.group())
                 .setAddress(options.address().text())
+                .setJoined(options.joins())
                 .clearMembers()
-                .addAllMembers(Stream.concat(Stream.of(options.address()), options.peers().stream())
-                        .map(Address::text)
-                        .sorted()
-                        .toList())
+                .addAllMembers(firstMembers(options, stored))
                 .build();
         if (Identities.hasFixedMembers(stored) && !given.equals(stored)) {
             throw new RefusedException("data directory " + directory + " belongs to " + describe(stored)
-                    + ", not to " + describe(given) + ". The members of a group cannot be changed: use the"
-                    + " original addresses, or the right directory.");
+                    + ", not to " + describe(given) + ". Use the original options, also after the members"
+                    + " have changed, or the right directory.");
         }
         Identity started = Identities.started(given, ThreadLocalRandom.current().nextLong());
         IdentityRecord.write(storage, started);
         return new Membership(options, storage, started, warnings);
     }
 
+    /** A server that has joined has learned the first members from the others, whatever its options name. */
+    private static List<String> firstMembers(MemberOptions options, Identity stored) {
+        if (options.joins() && Identities.isAdmitted(stored)) {
+            return stored.getMembersList();
+        }
+        return Stream.concat(options.joins() ? Stream.empty() : Stream.of(options.address()), options.peers().stream())
+                .map(Address::text)
+                .sorted()
+                .toList();
+    }
+
     private static String describe(Identity server) {
-        return "the server " + server.getAddress() + " with --peers " + String.join(",", server.getMembersList());
+        return "the server " + server.getAddress()
+                + (server.getJoined() ? " with --join" : " with --peers " + String.join(",", server.getMembersList()));
     }
 
     /**
@@ -112,8 +128,63 @@ public final class Membership implements ConnectionGuard {
     /** Adds the cluster, the members and the current problems to {@code status}. */
     public StatusReply.Builder describe(StatusReply.Builder status) {
         return status.setCluster(member.identity().getCluster())
-                .addAllMembers(member.identity().getMembersList())
+                .addAllMembers(Identities.memberAddresses(member.identity()))
+                .setMembersIndex(member.identity().getCurrent().getIndex())
+                .addAllLearners(member.identity().getCurrent().getLearnersList())
                 .addAllProblems(problems.all());
+    }
+
+    /** Adds what the server has stored about its own group and about others to {@code view}. */
+    public GroupView.Builder describe(GroupView.Builder view) {
+        Identity identity = member.identity();
+        if (Identities.isAdmitted(identity)) {
+            view.setGroup(Identities.asKnownGroup(identity));
+        }
+        return view.setName(identity.getGroup())
+                .setJoined(identity.getJoined())
+                .setOwnsBuckets(options.configLink().isPresent())
+                .putAllOtherGroups(Maps.filterValues(identity.getOtherGroupsMap(), KnownGroups::hasChanged));
+    }
+
+    /** The other members of the group, as far as the data directory knew them when it was opened. */
+    public Set<Address> peersAtStart() {
+        return Identities.memberAddresses(identityAtStart).stream()
+                .map(Address::new)
+                .filter(address -> !address.equals(options.address()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Throws a {@link RefusedException} if the server cannot run with a Raft whose members are fixed. */
+    public void requireFixedMembers() {
+        if (member.identity().getJoined() || member.identity().hasCurrent()) {
+            throw new RefusedException(
+                    (options.joins() ? "it joins a running group" : "the members of its group have changed")
+                            + ", but its Raft lacks the optional step 1G (membership changes). Write this step, or start the"
+                            + " server with --raft reference.");
+        }
+    }
+
+    /** Stores members of the server's own group that Raft has committed, unless later ones are known. */
+    public void recordCommitted(MemberList members) {
+        runUnlessClosed(() -> member.update(Identities.withMembers(member.identity(), members)));
+    }
+
+    /** Whether the server knows that it has been removed from its group. */
+    public boolean isRemoved() {
+        return Identities.knowsRemovalOf(member.identity(), options.address().text());
+    }
+
+    /** What a server that owns buckets has stored about its config servers. */
+    public Optional<KnownGroup> configServers() {
+        return Optional.ofNullable(member.identity().getOtherGroupsMap().get(Identities.CONFIG_GROUP));
+    }
+
+    /** Stores {@code group} if it is a later state of the {@link #configServers}. */
+    public void recordConfigServers(KnownGroup group) {
+        if (configServers().isPresent()) {
+            runUnlessClosed(
+                    () -> member.update(Identities.withGroup(member.identity(), Identities.CONFIG_GROUP, group)));
+        }
     }
 
     @Override

@@ -62,8 +62,9 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
     }
 
     private void startClients(NodeContext context, Services services) {
+        GroupRouter router = new GroupRouter(context, group -> {});
         for (int i = 0; i < clients.size(); i++) {
-            clients.get(i).start(new ScopedNodeContext(context, "client-" + i), services);
+            clients.get(i).start(new ScopedNodeContext(router, "client-" + i), services);
         }
         services.handleTask(
                 RUN,

@@ -9,6 +9,7 @@ import io.multiraft.host.HostConfig;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.membership.RefusedException;
+import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.host.storage.DataDirectoryException;
@@ -65,13 +66,16 @@ public final class Server implements AutoCloseable {
         }
         List<ServiceDescriptor> services = new ArrayList<>(definition.services());
         services.add(StatusServiceGrpc.getServiceDescriptor());
+        services.add(GroupServiceGrpc.getServiceDescriptor());
         HostConfig config = HostConfig.server(definition.address(), services.toArray(ServiceDescriptor[]::new))
                 .withListener(listener)
                 .withRoutes(routes)
-                .withPeers(definition.peers());
+                .withPeers(membership.peersAtStart());
         long diskRate = definition.diskBytesPerSecond();
         Host host = Host.open(config, diskRate > 0 ? new RateLimitedStorage(storage, diskRate) : storage, membership);
-        return new Server(host, new StatusReportingNode(definition, dataDirectory, host.stageLatencies(), membership));
+        Node member = new GroupMemberNode(definition, membership, warnings);
+        return new Server(
+                host, new StatusReportingNode(member, definition, dataDirectory, host.stageLatencies(), membership));
     }
 
     /**
@@ -96,6 +100,16 @@ public final class Server implements AutoCloseable {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /**
+     * Lets another server lead, if this one does and its Raft has the optional step 1F. To be called before
+     * {@link #stop}, if the rest of the group keeps running.
+     *
+     * @return completed when the server may stop, even if the transfer has failed; fails if the server has stopped
+     */
+    public CompletableFuture<?> handOver() {
+        return host.submit(GroupMemberNode.HAND_OVER, ByteString.EMPTY);
     }
 
     /** The address at which the server listens. */

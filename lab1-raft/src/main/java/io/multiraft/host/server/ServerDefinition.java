@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param configLink present if the server belongs to a group that owns buckets
  * @param firstStart whether the user has stated that the server has never been a member of its group
  * @param diskBytesPerSecond a limit on the rate at which the server writes, for experiments; 0 for no limit
+ * @param raft reaches the node's Raft; without it, the leadership cannot be transferred and the members cannot change
  */
 public record ServerDefinition(
         NodeIdentity identity,
@@ -37,11 +38,36 @@ public record ServerDefinition(
         Supplier<RaftStatus> status,
         Optional<ConfigLink> configLink,
         boolean firstStart,
-        long diskBytesPerSecond) {
+        long diskBytesPerSecond,
+        Optional<RaftAccess> raft) {
 
     public ServerDefinition {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
+    }
+
+    /** Defines a server whose Raft the host cannot reach. */
+    public ServerDefinition(
+            NodeIdentity identity,
+            Address address,
+            Set<Address> peers,
+            List<ServiceDescriptor> services,
+            Node node,
+            Supplier<RaftStatus> status,
+            Optional<ConfigLink> configLink,
+            boolean firstStart,
+            long diskBytesPerSecond) {
+        this(
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                Optional.empty());
     }
 
     /** Defines a server whose disk has no limit. */
@@ -71,23 +97,47 @@ public record ServerDefinition(
     /** A copy for a server of a group that owns buckets. */
     public ServerDefinition withConfigLink(ConfigLink link) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, Optional.of(link), firstStart, diskBytesPerSecond);
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                Optional.of(link),
+                firstStart,
+                diskBytesPerSecond,
+                raft);
     }
 
     /** A copy with another value of {@link #firstStart}. */
     public ServerDefinition withFirstStart(boolean isFirstStart) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, configLink, isFirstStart, diskBytesPerSecond);
+                identity, address, peers, services, node, status, configLink, isFirstStart, diskBytesPerSecond, raft);
     }
 
     /** A copy with another value of {@link #diskBytesPerSecond}. */
     public ServerDefinition withDiskRate(long bytesPerSecond) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond);
+                identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond, raft);
     }
 
     MemberOptions memberOptions() {
-        return new MemberOptions(identity.kind(), address, peers, configLink, firstStart);
+        boolean joins = raft.filter(access -> access.position().joins()).isPresent();
+        return new MemberOptions(identity.kind(), address, peers, configLink, firstStart, joins);
+    }
+
+    /** Defines a member of a group, whose {@code node} creates its Raft with {@code raft}. */
+    public static ServerDefinition groupMember(
+            NodeIdentity identity,
+            RaftAccess raft,
+            List<ServiceDescriptor> services,
+            Node node,
+            Supplier<RaftStatus> status) {
+        Address self = raft.position().address();
+        Set<Address> peers = new HashSet<>(raft.position().members());
+        peers.remove(self);
+        return new ServerDefinition(
+                identity, self, peers, services, node, status, Optional.empty(), false, 0, Optional.of(raft));
     }
 
     /**

@@ -23,13 +23,19 @@ final class StatusReportingNode implements Node {
     /** Name of the task that returns an encoded {@link StatusReply}. */
     static final String STATUS = "server/status";
 
+    private final Node node;
     private final ServerDefinition definition;
     private final Path dataDirectory;
     private final StageLatencies stageLatencies;
     private final Membership membership;
 
     StatusReportingNode(
-            ServerDefinition definition, Path dataDirectory, StageLatencies stageLatencies, Membership membership) {
+            Node node,
+            ServerDefinition definition,
+            Path dataDirectory,
+            StageLatencies stageLatencies,
+            Membership membership) {
+        this.node = node;
         this.membership = membership;
         this.definition = definition;
         this.dataDirectory = dataDirectory;
@@ -38,7 +44,7 @@ final class StatusReportingNode implements Node {
 
     @Override
     public void start(NodeContext context, Services services) {
-        definition.node().start(context, services);
+        node.start(context, services);
         services.handle(StatusServiceGrpc.getStatusMethod(), request -> status());
         services.handle(
                 StatusServiceGrpc.getMeasureStagesMethod(), request -> stageLatencies.reset(request.getEnabled()));

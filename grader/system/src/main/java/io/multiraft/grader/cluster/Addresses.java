@@ -61,7 +61,8 @@ public final class Addresses {
         return addresses;
     }
 
-    private static Address parseOne(String source, String text) {
+    /** Parses a single address, whose host may be unknown. */
+    public static Address parseOne(String source, String text) {
         if (text.isEmpty() || !SocketAddresses.isWellFormed(new Address(text))) {
             throw new CannotRunException(Text.format("cluster.invalid-address", source, text));
         }

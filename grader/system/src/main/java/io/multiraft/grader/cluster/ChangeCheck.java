@@ -22,9 +22,18 @@ public final class ChangeCheck {
     private ChangeCheck() {}
 
     /** Why {@code servers} cannot be the group {@code gid}, if those that reply show it. */
-    public static Optional<String> findWrongAddress(long gid, List<Address> servers) {
+    public static Optional<String> findWrongAddress(long gid, List<Address> servers, CurrentMembers members) {
         List<ServerStatus> statuses = StatusQuery.query(servers).servers();
-        return findOtherServer(gid, statuses).or(() -> findNonMember(gid, statuses));
+        List<ServerStatus> withoutFormerMembers = statuses.stream()
+                .filter(each -> each.reachable()
+                        || members.changedGroupOf(new Address(each.address())).isEmpty())
+                .toList();
+        return findOtherServer(gid, statuses)
+                .or(() -> servers.stream()
+                        .flatMap(server -> members.findOtherGroupOf(server, ShardLayers.KIND + " " + gid).stream())
+                        .findFirst()
+                        .map(Text::shown))
+                .or(() -> findNonMember(gid, withoutFormerMembers));
     }
 
     /** Describes a server that replies, but does not belong to the group {@code gid}. */

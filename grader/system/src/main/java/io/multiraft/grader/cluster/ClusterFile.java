@@ -7,13 +7,19 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.collect.Maps;
+import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
+import io.multiraft.shard.ShardLayers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,30 +29,44 @@ import java.util.TreeMap;
 /**
  * The file {@code cluster.json}, in which {@code ./lab cluster up} saves the addresses of its servers. Clients read
  * them from there, and the servers have the same addresses after a restart. A cluster is either a single group of the
- * key-value store, or sharded: config servers and one or more groups that share the buckets.
+ * key-value store, or sharded: config servers and one or more groups that share the buckets. The lists of the groups
+ * never change; {@link LocalMembers} records later changes beside them.
  *
  * @param kv addresses of the servers of the single group, in the order of their ids; null in a sharded cluster
  * @param config addresses of the config servers, in the order of their ids; null for a single group
  * @param groups for each gid, the addresses of its servers, in the order of their ids; null for a single group
  * @param buckets number of buckets; null for a single group
+ * @param added the servers that were added later, by the name of their data directory
+ * @param removed addresses of the servers that were removed from their groups, and are not started any more
+ * @param successors for the address of a server that is or was being replaced, that of the server which replaces it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, List<String>> groups, Integer buckets) {
+public record ClusterFile(
+        List<String> kv,
+        List<String> config,
+        SortedMap<Long, List<String>> groups,
+        Integer buckets,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> added,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> removed,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> successors) {
     static final String FILE_NAME = "cluster.json";
+
+    /** The name of a server's data directory: the name of its group with hyphens for blanks, and its id. */
+    static final String SERVER_DIRECTORY_PATTERN = "(kv|config|shard-\\d+)-\\d{1,9}";
 
     /** The number of the group in a cluster that is not sharded. */
     static final long SINGLE_GID = 1;
 
     /** Describes a cluster with a single group. */
     static ClusterFile forSingleGroup(List<Address> servers) {
-        return new ClusterFile(texts(servers), null, null, null);
+        return new ClusterFile(texts(servers), null, null, null, Map.of(), List.of(), Map.of());
     }
 
     /** Describes a sharded cluster. */
     static ClusterFile forShardedCluster(List<Address> configServers, Map<Long, List<Address>> groups, int buckets) {
         SortedMap<Long, List<String>> addressesByGid = new TreeMap<>();
         groups.forEach((gid, servers) -> addressesByGid.put(gid, texts(servers)));
-        return new ClusterFile(null, texts(configServers), addressesByGid, buckets);
+        return new ClusterFile(null, texts(configServers), addressesByGid, buckets, Map.of(), List.of(), Map.of());
     }
 
     private static List<String> texts(List<Address> addresses) {
@@ -86,6 +106,9 @@ public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, 
         List<String> config = null;
         SortedMap<Long, List<String>> groups = null;
         Integer buckets = null;
+        Map<String, String> added = Map.of();
+        List<String> removed = List.of();
+        Map<String, String> successors = Map.of();
         try (JsonParser json = new JsonFactory().createParser(TextFile.read(file))) {
             require(json, json.nextToken() == JsonToken.START_OBJECT);
             while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -96,11 +119,25 @@ public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, 
                     case "config" -> config = parseTexts(json);
                     case "groups" -> groups = parseGroups(json);
                     case "buckets" -> buckets = json.getIntValue();
+                    case "added" -> added = parseTextsByName(json, SERVER_DIRECTORY_PATTERN);
+                    case "removed" -> removed = parseTexts(json);
+                    case "successors" -> successors = parseTextsByName(json, ".+");
                     default -> throw new JsonParseException(json, Text.format("cluster.unknown-field", field));
                 }
             }
         }
-        return new ClusterFile(kv, config, groups, buckets);
+        return new ClusterFile(kv, config, groups, buckets, added, removed, successors);
+    }
+
+    private static Map<String, String> parseTextsByName(JsonParser json, String namePattern) throws IOException {
+        require(json, json.currentToken() == JsonToken.START_OBJECT);
+        Map<String, String> texts = new TreeMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            require(json, name.matches(namePattern) && json.nextToken() == JsonToken.VALUE_STRING);
+            texts.put(name, json.getText());
+        }
+        return texts;
     }
 
     private static SortedMap<Long, List<String>> parseGroups(JsonParser json) throws IOException {
@@ -142,16 +179,71 @@ public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, 
     }
 
     /**
-     * The config servers; none if the cluster is not sharded.
+     * The config servers that have not been removed; none if the cluster is not sharded.
      *
      * @param folder folder from which the file was read, for error messages
      * @throws CannotRunException if an address is invalid
      */
     public List<Address> configServers(Path folder) {
+        return List.copyOf(servers(folder, ConfigLayers.KIND).values());
+    }
+
+    /** The config servers with which the cluster began; none if it is not sharded. */
+    List<Address> firstConfigServers(Path folder) {
         return isSharded() ? parseAddresses(folder, config) : List.of();
     }
 
-    /** The servers of each group by gid. A cluster that is not sharded has the single group {@link #SINGLE_GID}. */
+    /** The first servers of all groups, by the names that the servers give their groups. The config servers come first. */
+    Map<String, List<Address>> firstServers(Path folder) {
+        if (!isSharded()) {
+            return Map.of(KvLayers.KIND, parseAddresses(folder, kv));
+        }
+        Map<String, List<Address>> all = new LinkedHashMap<>();
+        all.put(ConfigLayers.KIND, firstConfigServers(folder));
+        groups(folder).forEach((gid, servers) -> all.put(ShardLayers.KIND + " " + gid, servers));
+        return all;
+    }
+
+    /** The name of the data directory of a server. */
+    static String directoryName(String group, int id) {
+        return group.replace(' ', '-') + "-" + id;
+    }
+
+    /** All servers that {@code group} has ever had in this cluster, by id. */
+    SortedMap<Integer, Address> allServers(Path folder, String group) {
+        SortedMap<Integer, Address> servers = new TreeMap<>();
+        firstServers(folder).getOrDefault(group, List.of()).forEach(server -> servers.put(servers.size() + 1, server));
+        added.forEach((directory, address) -> {
+            int id = Integer.parseInt(directory.substring(directory.lastIndexOf('-') + 1));
+            if (directory.equals(directoryName(group, id))) {
+                servers.put(id, parseAddresses(folder, List.of(address)).get(0));
+            }
+        });
+        return servers;
+    }
+
+    /** The servers of {@code group} that have not been removed, by id. */
+    SortedMap<Integer, Address> servers(Path folder, String group) {
+        return Maps.filterValues(allServers(folder, group), server -> !removed.contains(server.text()));
+    }
+
+    /** Where the server {@code id} belongs in {@code group}. */
+    GroupPosition position(Path folder, String group, int id) {
+        List<Address> first = firstServers(folder).get(group);
+        if (id <= first.size()) {
+            return GroupPosition.of(id, first);
+        }
+        SortedMap<Integer, Address> others = new TreeMap<>(servers(folder, group));
+        Address address = others.remove(id);
+        return new GroupPosition(id, address, others.isEmpty() ? first : List.copyOf(others.values()));
+    }
+
+    /** A copy with other records of changes. */
+    ClusterFile withChanges(Map<String, String> newAdded, List<String> newRemoved, Map<String, String> newSuccessors) {
+        return new ClusterFile(kv, config, groups, buckets, newAdded, newRemoved, newSuccessors);
+    }
+
+    /** The first servers of each group by gid. A cluster that is not sharded has the single group {@link #SINGLE_GID}. */
     SortedMap<Long, List<Address>> groups(Path folder) {
         SortedMap<Long, List<Address>> read = new TreeMap<>();
         if (isSharded()) {
@@ -166,7 +258,8 @@ public record ClusterFile(List<String> kv, List<String> config, SortedMap<Long, 
     public Destination destination(Path folder) {
         return isSharded()
                 ? new Destination.Sharded(configServers(folder))
-                : new Destination.SingleGroup(groups(folder).get(SINGLE_GID));
+                : new Destination.SingleGroup(
+                        List.copyOf(servers(folder, KvLayers.KIND).values()));
     }
 
     private static List<Address> parseAddresses(Path folder, List<String> texts) {

@@ -45,7 +45,7 @@ public sealed interface Destination {
 
         @Override
         public List<List<Address>> groups() {
-            return List.of(servers);
+            return List.of(CurrentMembers.of(servers));
         }
 
         @Override
@@ -55,7 +55,7 @@ public sealed interface Destination {
 
         @Override
         public Optional<String> findMissing(ByteString key) {
-            return StatusQuery.query(servers).describeMissingLeader(Text.of("cluster.servers"));
+            return StatusQuery.query(CurrentMembers.of(servers)).describeMissingLeader(Text.of("cluster.servers"));
         }
     }
 
@@ -72,7 +72,7 @@ public sealed interface Destination {
 
         @Override
         public List<List<Address>> groups() {
-            Config config = ShardedStatusQuery.queryConfig(configServers);
+            Config config = ShardedStatusQuery.queryConfigWithCurrentMembers(configServers);
             return config == null ? List.of() : List.copyOf(config.groups().values());
         }
 
@@ -86,7 +86,7 @@ public sealed interface Destination {
         public Optional<String> findMissing(ByteString key) {
             return StatusQuery.query(StatusQuery.allMembers(configServers))
                     .describeMissingLeader(Text.of("cluster.config-servers"))
-                    .or(() -> Optional.ofNullable(ShardedStatusQuery.queryConfig(configServers))
+                    .or(() -> Optional.ofNullable(ShardedStatusQuery.queryConfigWithCurrentMembers(configServers))
                             .flatMap(config -> findMissing(key, config)));
         }
 

@@ -18,12 +18,16 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -31,6 +35,9 @@ import java.util.stream.IntStream;
  * for each important event, such as the start of a server or a new leader.
  */
 public final class ForegroundServers {
+    private static final int HAND_OVER_SECONDS = 5;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean printsTrace;
@@ -40,6 +47,9 @@ public final class ForegroundServers {
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
+    private final Set<String> reportedProblems = new HashSet<>();
+    private Runnable repeatedTask = () -> {};
+    private volatile boolean isStarted;
 
     private record RunningServer(ServerDefinition definition, Path data, Server server) {
         String name() {
@@ -130,6 +140,7 @@ public final class ForegroundServers {
     private boolean awaitStart(RunningServer starting, CompletableFuture<StatusReply> start) {
         try {
             StatusReply status = start.join();
+            isStarted = true;
             printLine(Text.format(
                     "cluster.ready",
                     starting.name(),
@@ -148,9 +159,34 @@ public final class ForegroundServers {
 
     /** Returns when all servers have stopped, or when one of them has found the disk full. */
     public void awaitStopped() {
-        CompletableFuture<Void> all = CompletableFuture.allOf(
-                servers.stream().map(each -> each.server().stopped()).toArray(CompletableFuture<?>[]::new));
-        CompletableFuture.anyOf(all, diskFull).join();
+        while (!diskFull.isDone()
+                && !servers.stream().allMatch(each -> each.server().stopped().isDone())) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            runRepeatedTask();
+        }
+    }
+
+    /** Lets {@link #awaitStopped} run {@code task} several times per second. */
+    void repeatWhileRunning(Runnable task) {
+        repeatedTask = task;
+    }
+
+    /** The running servers must not stop because of a problem with another one. */
+    private void runRepeatedTask() {
+        try {
+            repeatedTask.run();
+        } catch (CannotRunException e) {
+            if (reportedProblems.add(e.getMessage())) {
+                printError(e.getMessage());
+            }
+        }
+    }
+
+    /** Opens and starts a server while the others already run. */
+    void add(ServerDefinition definition, Path data, Routes routes) {
+        open(definition, data, routes);
+        RunningServer added = servers.get(servers.size() - 1);
+        awaitStart(added, added.server().start());
     }
 
     /** Whether the server at {@code address} was refused. */
@@ -164,7 +200,20 @@ public final class ForegroundServers {
         return refused.isEmpty() || diskFull.isDone() ? ExitCode.FAILURE : ExitCode.CANNOT_START;
     }
 
+    /** A single server leaves a running group behind, which then need not wait for an election timeout. */
+    private void handOver() {
+        if (servers.size() == 1 && isStarted) {
+            servers.get(0)
+                    .server()
+                    .handOver()
+                    .orTimeout(HAND_OVER_SECONDS, TimeUnit.SECONDS)
+                    .handle((done, failure) -> done) // a server that has failed or hangs is stopped all the same
+                    .join();
+        }
+    }
+
     private void stop() {
+        handOver();
         servers.forEach(each -> each.server().stop());
         servers.forEach(each -> printLine(Text.format("cluster.stopped", each.name())));
     }

@@ -3,19 +3,23 @@ package io.multiraft.grader.cluster;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.transport.Routes;
+import io.multiraft.kv.KvLayers;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,12 +29,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,12 +54,12 @@ import java.util.stream.Stream;
  * kv-1 …         data directory of each server of a single group
  * </pre>
  *
- * @param configServers empty if the cluster is a single group
+ * @param configServers those with which the cluster began; empty if it is a single group
+ * @param groups the servers with which each group began; {@link LocalMembers} knows the present ones
  */
 public record LocalCluster(
         Path folder, List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
-    private static final String HOST = "127.0.0.1";
-    private static final String SERVER_DIRECTORY_PATTERN = "(kv|config)-\\d+|shard-\\d+-\\d+";
+    static final String HOST = "127.0.0.1";
     private static final int CONFIG_SERVERS = 3;
     private static final int DEFAULT_GROUPS = 2;
     private static final int DEFAULT_REPLICAS = 3;
@@ -83,21 +92,23 @@ public record LocalCluster(
     }
 
     private static LocalCluster loadExisting(Path folder, ClusterFile file, Shape shape) {
-        List<Address> configServers = file.configServers(folder);
+        List<Address> configServers = file.firstConfigServers(folder);
         SortedMap<Long, List<Address>> groups = file.groups(folder);
         List<Address> firstGroup = groups.get(groups.firstKey());
-        String firstAddress =
-                (file.isSharded() ? configServers : firstGroup).get(0).text();
+        Address first = (file.isSharded() ? configServers : firstGroup).get(0);
         requireUnchanged(folder, "--groups", shape.groupCount(), file.isSharded() ? groups.size() : 0);
         requireUnchanged(folder, "--replicas", shape.serversPerGroup(), firstGroup.size());
         if (shape.firstPort().orElse(0) != 0) {
-            int firstPort = Integer.parseInt(firstAddress.substring(firstAddress.lastIndexOf(':') + 1));
-            requireUnchanged(folder, "--port", shape.firstPort(), firstPort);
+            requireUnchanged(folder, "--port", shape.firstPort(), portOf(first));
         }
         if (file.isSharded()) {
             requireUnchanged(folder, "--buckets", shape.bucketCount(), file.buckets());
         }
         return new LocalCluster(folder, configServers, groups, file.isSharded() ? file.buckets() : 0);
+    }
+
+    static int portOf(Address server) {
+        return Integer.parseInt(server.text().substring(server.text().lastIndexOf(':') + 1));
     }
 
     private static void requireUnchanged(Path folder, String option, OptionalInt requested, int actual) {
@@ -135,7 +146,8 @@ public record LocalCluster(
         }
         try (Stream<Path> files = Files.list(folder)) {
             Optional<String> unexpected = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !SolutionFiles.isLeftover(name) && !name.matches(SERVER_DIRECTORY_PATTERN))
+                    .filter(name ->
+                            !SolutionFiles.isLeftover(name) && !name.matches(ClusterFile.SERVER_DIRECTORY_PATTERN))
                     .sorted()
                     .findFirst();
             if (unexpected.isPresent()) {
@@ -192,11 +204,12 @@ public record LocalCluster(
      * @throws CannotRunException if a data directory or a port cannot be opened
      */
     public void open(Implementations code, ForegroundServers foreground, Routes routes) {
-        List<Group> all = allGroups(code);
+        Optional<ClusterFile> existing = ClusterFile.readIfPresent(folder);
+        ClusterFile file = existing.orElseGet(this::newFile);
+        List<Group> all = allGroups(code, file);
         all.stream().flatMap(group -> group.directories().stream()).forEach(LocalCluster::requireKnownFormat);
-        boolean isNew = !Files.exists(folder.resolve(ClusterFile.FILE_NAME));
-        boolean hasData = !isNew && all.stream().anyMatch(Group::hasData);
-        String portAdvice = isNew
+        boolean hasData = existing.isPresent() && all.stream().anyMatch(Group::hasData);
+        String portAdvice = existing.isEmpty()
                 ? Text.format("cluster.free-port-of-new-cluster")
                 : Text.format("cluster.free-port-of-old-cluster");
         for (Group group : all) {
@@ -204,49 +217,78 @@ public record LocalCluster(
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
                 continue;
             }
-            for (int id = 1; id <= group.directories().size(); id++) {
-                foreground.open(
-                        group.definition().apply(id), group.directories().get(id - 1), routes, portAdvice);
-            }
+            group.servers()
+                    .forEach((directory, server) -> foreground.open(server.get(), directory, routes, portAdvice));
         }
-        if (isNew) {
-            ClusterFile file = isSharded()
-                    ? ClusterFile.forShardedCluster(configServers, groups, buckets)
-                    : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
+        if (existing.isEmpty()) {
             Json.write(folder.resolve(ClusterFile.FILE_NAME), file);
         }
+        Set<Path> seen = new HashSet<>();
+        all.forEach(group -> seen.addAll(group.directories()));
+        foreground.repeatWhileRunning(() -> startAddedServers(code, foreground, routes, seen));
     }
 
-    /** The data directories of a group, and the definition of its server with a given id. */
-    private record Group(List<Path> directories, IntFunction<ServerDefinition> definition) {
+    private ClusterFile newFile() {
+        return isSharded()
+                ? ClusterFile.forShardedCluster(configServers, groups, buckets)
+                : ClusterFile.forSingleGroup(groups.get(ClusterFile.SINGLE_GID));
+    }
+
+    /** Starts the servers that {@link LocalMembers} has added to the file, unless their directories are in {@code seen}. */
+    private void startAddedServers(Implementations code, ForegroundServers foreground, Routes routes, Set<Path> seen) {
+        ClusterFile.readIfPresent(folder)
+                .filter(file -> !file.added().isEmpty())
+                .ifPresent(file -> allGroups(code, file)
+                        .forEach(group -> group.servers().forEach((directory, server) -> {
+                            if (seen.add(directory)) {
+                                foreground.add(server.get(), directory, routes);
+                            }
+                        })));
+    }
+
+    /** The definitions of the servers of a group, by their data directories. */
+    private record Group(Map<Path, Supplier<ServerDefinition>> servers) {
+        Set<Path> directories() {
+            return servers.keySet();
+        }
+
         boolean hasData() {
-            return directories.stream().anyMatch(directory -> Files.exists(directory.resolve("FORMAT")));
+            return directories().stream().anyMatch(directory -> Files.exists(directory.resolve("FORMAT")));
         }
     }
 
     /** The config servers come first. */
-    private List<Group> allGroups(Implementations code) {
+    private List<Group> allGroups(Implementations code, ClusterFile file) {
+        ServiceOptions service = ServiceOptions.REAL_SERVERS;
         if (!isSharded()) {
-            List<Address> servers = groups.get(ClusterFile.SINGLE_GID);
-            return List.of(new Group(
-                    directories("kv-", servers),
-                    id -> ProcessLayers.kvServer(code).define(id, servers, ServiceOptions.BATCHED, KvLimits.DEFAULT)));
+            return List.of(group(
+                    file,
+                    KvLayers.KIND,
+                    position -> ProcessLayers.kvServer(code).define(position, service, KvLimits.DEFAULT)));
         }
         List<Group> all = new ArrayList<>();
-        all.add(new Group(
-                directories("config-", configServers),
-                id -> ProcessLayers.configServer(code).define(id, configServers, ServiceOptions.BATCHED, buckets)));
-        ShardOptions options = ShardOptions.DEFAULT.withService(ServiceOptions.BATCHED);
-        groups.forEach((gid, servers) -> all.add(new Group(
-                directories("shard-" + gid + "-", servers),
-                id -> ProcessLayers.shardServer(code).define(gid, id, servers, configServers, options))));
+        all.add(group(
+                file,
+                ConfigLayers.KIND,
+                position -> ProcessLayers.configServer(code).define(position, service, buckets)));
+        ShardOptions options = ShardOptions.DEFAULT.withService(service);
+        groups.keySet()
+                .forEach(gid -> all.add(group(
+                        file,
+                        ShardLayers.KIND + " " + gid,
+                        position -> ProcessLayers.shardServer(code)
+                                .define(gid, position, file.configServers(folder), options))));
         return all;
     }
 
-    private List<Path> directories(String prefix, List<Address> servers) {
-        return IntStream.rangeClosed(1, servers.size())
-                .mapToObj(id -> folder.resolve(prefix + id))
-                .toList();
+    private Group group(ClusterFile file, String name, Function<GroupPosition, ServerDefinition> definition) {
+        Map<Path, Supplier<ServerDefinition>> servers = new LinkedHashMap<>();
+        file.servers(folder, name)
+                .keySet()
+                .forEach(id -> servers.put(
+                        folder.resolve(ClusterFile.directoryName(name, id)),
+                        () -> definition.apply(file.position(folder, name, id))));
+        return new Group(servers);
     }
 
     /** A single directory of a newer format must not leave the others migrated. */
@@ -273,7 +315,7 @@ public record LocalCluster(
 
     /** Whether a majority of the config servers, or of the single group, is left after the start. */
     public boolean canRun(ForegroundServers foreground) {
-        List<Address> servers = isSharded() ? configServers : groups.get(ClusterFile.SINGLE_GID);
+        List<Address> servers = new LocalMembers(folder).servers(isSharded() ? ConfigLayers.KIND : KvLayers.KIND);
         return 2 * servers.stream().filter(foreground::isRefused).count() < servers.size();
     }
 
@@ -285,7 +327,8 @@ public record LocalCluster(
      * @throws CannotRunException if the config servers do not reply or refuse the change
      */
     public Config joinGroupsIfNew() {
-        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
+        List<Address> servers = new LocalMembers(folder).servers(ConfigLayers.KIND);
+        try (BlockingConfigClient client = BlockingConfigClient.open(servers, TIMEOUT)) {
             Config latest = queryLatest(client);
             if (latest.version() > 0) {
                 return latest;

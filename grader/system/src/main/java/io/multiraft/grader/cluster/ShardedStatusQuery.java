@@ -128,15 +128,18 @@ public final class ShardedStatusQuery {
         Config config = queryConfig(configServers);
         Map<Long, ShardGroupStatus> groups = new TreeMap<>();
         if (config != null) {
-            config.groups()
+            CurrentMembers members = CurrentMembers.knownTo(configServers);
+            members.in(config)
+                    .groups()
                     .forEach((gid, servers) ->
-                            groups.put(gid, withStuckTransfers(gid, queryGroup(gid, servers), configServers)));
+                            groups.put(gid, withStuckTransfers(gid, queryGroup(gid, servers), configServers, members)));
         }
         return new ClusterStatus(StatusQuery.examine(StatusQuery.allMembers(configServers)), config, groups);
     }
 
     /** Adds a problem for each previous owner that does not answer. It may have left the configuration. */
-    private static ShardGroupStatus withStuckTransfers(long gid, ShardGroupStatus group, List<Address> configServers) {
+    private static ShardGroupStatus withStuckTransfers(
+            long gid, ShardGroupStatus group, List<Address> configServers, CurrentMembers members) {
         Map<Source, List<Integer>> pulled = new LinkedHashMap<>();
         group.buckets().stream()
                 .filter(bucket -> bucket.source() != null)
@@ -145,7 +148,8 @@ public final class ShardedStatusQuery {
         List<String> problems = new ArrayList<>();
         pulled.forEach((source, buckets) -> {
             Config old = source.version() > 0 ? queryConfig(configServers, source.version() - 1) : null;
-            List<Address> servers = old == null ? List.of() : old.groups().getOrDefault(source.gid(), List.of());
+            List<Address> servers =
+                    old == null ? List.of() : members.in(old).groups().getOrDefault(source.gid(), List.of());
             if (!servers.isEmpty()
                     && StatusQuery.query(servers).servers().stream()
                             .noneMatch(server -> ChangeCheck.isMember(source.gid(), server))) {
@@ -163,8 +167,14 @@ public final class ShardedStatusQuery {
         return new ShardGroupStatus(group.servers().withProblems(problems), group.configVersion(), group.buckets());
     }
 
+    /** Like {@link #queryConfig(List)}, with the {@link CurrentMembers} of the groups. */
+    static Config queryConfigWithCurrentMembers(List<Address> configServers) {
+        Config config = queryConfig(configServers);
+        return config == null ? null : CurrentMembers.knownTo(configServers).in(config);
+    }
+
     /** The latest configuration; null if the config servers do not reply within a few seconds. */
-    static Config queryConfig(List<Address> configServers) {
+    private static Config queryConfig(List<Address> configServers) {
         return queryConfig(configServers, ConfigCommands.LATEST);
     }
 

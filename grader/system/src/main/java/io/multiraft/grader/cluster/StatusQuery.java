@@ -41,7 +41,7 @@ public final class StatusQuery {
      * @param address address of the server
      * @param reachable whether the server has replied
      * @param server kind and id, for example {@code kv 1}
-     * @param role leader, follower or candidate
+     * @param role leader, follower, candidate or learner
      * @param leader the leader that the server knows of; empty if it knows none
      * @param firstIndex index of the first log entry that is not compacted; {@code lastIndex + 1} if there is none
      * @param cluster id of the cluster; null until the server is admitted to its group
@@ -98,7 +98,9 @@ public final class StatusQuery {
                     address.text(),
                     true,
                     reply.getKind() + " " + reply.getId(),
-                    reply.getRole().name().toLowerCase(Locale.ROOT),
+                    reply.getLearnersList().contains(address.text())
+                            ? "learner"
+                            : reply.getRole().name().toLowerCase(Locale.ROOT),
                     reply.getTerm(),
                     reply.getLeader(),
                     reply.getCommitIndex(),
@@ -164,8 +166,9 @@ public final class StatusQuery {
         }
     }
 
-    /** All servers of the group, if {@code named} are only some of them and one replies; otherwise {@code named}. */
-    public static List<Address> allMembers(List<Address> named) {
+    /** All servers of the group, if {@code given} are only some or former ones and one replies; otherwise {@code given}. */
+    public static List<Address> allMembers(List<Address> given) {
+        List<Address> named = CurrentMembers.of(given);
         return query(named).servers().stream()
                 .filter(server -> server.reachable() && server.members().size() > named.size())
                 .findFirst()
@@ -173,9 +176,12 @@ public final class StatusQuery {
                 .orElse(named);
     }
 
-    /** Like {@link #query}, but also watches followers that lag, for up to a few seconds, to see if they catch up. */
+    /**
+     * Like {@link #query}, but for the {@link CurrentMembers}. Also watches followers that lag, for up to a few seconds,
+     * to see if they catch up.
+     */
     public static GroupStatus examine(List<Address> servers) {
-        GroupStatus group = query(servers);
+        GroupStatus group = query(CurrentMembers.of(servers));
         Optional<ServerStatus> leader = group.servers().stream()
                 .filter(server -> server.address().equals(group.leader()))
                 .findFirst();

@@ -42,7 +42,7 @@ public final class ConfigClientCommand {
             if (servers.isEmpty()) {
                 throw new IllegalArgumentException(Text.format("cluster.group-without-servers", gid));
             }
-            Optional<String> mistake = ChangeCheck.findWrongAddress(gid, servers);
+            Optional<String> mistake = ChangeCheck.findWrongAddress(gid, servers, runner.currentMembers());
             if (mistake.isPresent()) {
                 return runner.refuse(mistake.get());
             }

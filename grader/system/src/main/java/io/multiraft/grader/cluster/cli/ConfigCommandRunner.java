@@ -9,6 +9,7 @@ import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -60,18 +61,23 @@ final class ConfigCommandRunner extends CommandOutput {
                     this::printError);
             int exitCode = print(result, command, format);
             if (result instanceof ConfigResult.Changed changed) {
-                warnOfSilentGroups(client, changed.version());
+                warnOfSilentGroups(client, changed.version(), CurrentMembers.knownTo(configServers));
             }
             return exitCode;
         }
     }
 
-    private void warnOfSilentGroups(BlockingConfigClient client, long version) {
+    private void warnOfSilentGroups(BlockingConfigClient client, long version, CurrentMembers members) {
         if (client.execute(ConfigCommands.query(version - 1)) instanceof ConfigResult.Found before
                 && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
-            ChangeCheck.warnings(before.config(), after.config())
+            ChangeCheck.warnings(members.in(before.config()), members.in(after.config()))
                     .forEach(line -> printError(Text.format("usage.warning", line)));
         }
+    }
+
+    /** What the config servers know about groups whose members have changed. */
+    CurrentMembers currentMembers() {
+        return CurrentMembers.knownTo(addresses());
     }
 
     /** Reports a change that was not sent. Returns the exit code. */

@@ -10,6 +10,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Options that choose the cluster for a client's commands: by address, environment variable or data directory. */
@@ -43,10 +44,22 @@ public final class DestinationOptions {
         } else if (data == null && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
             return new Destination.Sharded(addressesIn(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
         }
-        Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
+        Path folder = folder();
         return ClusterFile.readIfPresent(folder)
                 .map(cluster -> cluster.destination(folder))
                 .orElseThrow(() -> new IllegalArgumentException(Text.format("cluster.no-cluster", folder)));
+    }
+
+    /** The folder of the chosen cluster, if that is one of {@code ./lab cluster up}. */
+    Optional<Path> localFolder() {
+        boolean hasAddresses = servers != null
+                || configServers != null
+                || (data == null && (isSet(SERVERS_VARIABLE) || isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)));
+        return hasAddresses ? Optional.empty() : Optional.of(folder());
+    }
+
+    private Path folder() {
+        return data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
     }
 
     static boolean isSet(String variable) {

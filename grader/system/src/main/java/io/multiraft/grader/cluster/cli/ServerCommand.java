@@ -8,6 +8,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.ShardLayerOptions;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardOptions;
@@ -21,11 +22,10 @@ import picocli.CommandLine.Option;
 public final class ServerCommand {
     @Command(name = "kv", mixinStandardHelpOptions = true, sortOptions = false)
     int kv(@Mixin ServerRunner server, @Mixin AllLayerOptions layers) {
-        int id = server.id();
-        List<Address> peers = server.peers();
+        GroupPosition position = server.position();
         Implementations code = layers.loadRunnable(ProcessLayers.KV_SERVER, server::printNotice);
         return server.runWithPeersOnly(
-                ProcessLayers.kvServer(code).define(id, peers, server.serviceOptions(), KvLimits.DEFAULT));
+                ProcessLayers.kvServer(code).define(position, server.serviceOptions(), KvLimits.DEFAULT));
     }
 
     @Command(name = "config", mixinStandardHelpOptions = true, sortOptions = false)
@@ -33,15 +33,14 @@ public final class ServerCommand {
             @Mixin ServerRunner server,
             @Mixin AllLayerOptions layers,
             @Option(names = "--buckets", paramLabel = "N", defaultValue = "" + Config.DEFAULT_BUCKETS) int buckets) {
-        int id = server.id();
-        List<Address> peers = server.peers();
+        GroupPosition position = server.position();
         if (buckets < 1 || buckets > Config.MAX_BUCKETS) {
             throw new IllegalArgumentException(
                     Text.format("usage.out-of-range", "--buckets", 1, Config.MAX_BUCKETS, buckets));
         }
         Implementations code = layers.loadRunnable(ProcessLayers.CONFIG_SERVER, server::printNotice);
         return server.runWithPeersOnly(
-                ProcessLayers.configServer(code).define(id, peers, server.serviceOptions(), buckets));
+                ProcessLayers.configServer(code).define(position, server.serviceOptions(), buckets));
     }
 
     @Command(name = "shard", mixinStandardHelpOptions = true, sortOptions = false)
@@ -53,11 +52,10 @@ public final class ServerCommand {
         if (gid <= Config.UNASSIGNED) {
             throw new IllegalArgumentException(Text.format("usage.value-not-positive", "--gid", gid));
         }
-        int id = server.id();
-        List<Address> peers = server.peers();
+        GroupPosition position = server.position();
         List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
         Implementations code = layers.loadRunnable(ProcessLayers.SHARD_SERVER, server::printNotice);
         ShardOptions options = ShardOptions.DEFAULT.withService(server.serviceOptions());
-        return server.run(ProcessLayers.shardServer(code).define(gid, id, peers, configServers, options));
+        return server.run(ProcessLayers.shardServer(code).define(gid, position, configServers, options));
     }
 }

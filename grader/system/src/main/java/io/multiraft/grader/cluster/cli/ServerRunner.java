@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
@@ -30,6 +31,9 @@ final class ServerRunner extends CommandOutput {
     @Option(names = "--data", paramLabel = "DIR", required = true, descriptionKey = "data-of-server")
     private Path data;
 
+    @Option(names = "--join", paramLabel = "HOST:PORT")
+    private String join;
+
     @Option(names = "--listen", paramLabel = "HOST:PORT")
     private String listen;
 
@@ -43,7 +47,7 @@ final class ServerRunner extends CommandOutput {
     private boolean untilEof;
 
     @Option(names = "--compact-after", paramLabel = "BYTES")
-    private long compactAfterBytes = ServiceOptions.BATCHED.compactAfterBytes();
+    private long compactAfterBytes = ServiceOptions.REAL_SERVERS.compactAfterBytes();
 
     @Option(names = "--disk-rate", paramLabel = "KB/S")
     private Integer diskKilobytesPerSecond;
@@ -51,16 +55,28 @@ final class ServerRunner extends CommandOutput {
     @Option(names = "--trace")
     private boolean trace;
 
-    /** Position of this server in {@link #peers}, from 1. */
-    int id() {
+    /** Where this server belongs in its group. */
+    GroupPosition position() {
+        if (join != null) {
+            return joiningPosition();
+        }
         if (id < 1 || id > peers().size()) {
             throw new IllegalArgumentException(Text.format("cluster.id-out-of-range", peers().size(), id));
         }
-        return id;
+        return GroupPosition.of(id, peers());
     }
 
-    /** Addresses of all servers of the group. */
-    List<Address> peers() {
+    private GroupPosition joiningPosition() {
+        Address address = Addresses.parseOne("--join", join.strip());
+        if (id < 1) {
+            throw new IllegalArgumentException(Text.format("usage.value-not-positive", "--id", id));
+        } else if (peers().contains(address)) {
+            throw new IllegalArgumentException(Text.format("cluster.joining-among-peers", address));
+        }
+        return new GroupPosition(id, address, peers());
+    }
+
+    private List<Address> peers() {
         return Addresses.parseWithoutLookup("--peers", peers);
     }
 
@@ -70,7 +86,7 @@ final class ServerRunner extends CommandOutput {
             throw new IllegalArgumentException(
                     Text.format("usage.value-not-positive", "--compact-after", compactAfterBytes));
         }
-        return ServiceOptions.BATCHED.withCompactAfterBytes(compactAfterBytes);
+        return ServiceOptions.REAL_SERVERS.withCompactAfterBytes(compactAfterBytes);
     }
 
     private long diskBytesPerSecond() {
@@ -81,11 +97,11 @@ final class ServerRunner extends CommandOutput {
         return diskKilobytesPerSecond == null ? 0 : 1_000L * diskKilobytesPerSecond;
     }
 
-    /** Like {@link #run}, for a server that connects only to its peers: other routes are not allowed. */
+    /** Like {@link #run}, for a server that connects only to its peers: warns of other routes. */
     int runWithPeersOnly(ServerDefinition definition) {
         for (Address peer : Addresses.parseRoutes(routes).keySet()) {
             if (!peers().contains(peer)) {
-                throw new IllegalArgumentException(Text.format("cluster.route-without-peer", peer));
+                printNotice(Text.format("cluster.route-without-peer", peer));
             }
         }
         return run(definition);

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import io.multiraft.config.Config;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.membership.KnownGroups;
+import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.node.Address;
+import io.multiraft.raft.Members;
+import io.multiraft.shard.ShardLayers;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds the servers of groups whose members may have changed. A configuration always lists the addresses with which a
+ * group has joined; the config servers know the later ones apart from it.
+ */
+public final class CurrentMembers {
+    private final Map<String, KnownGroup> changedGroups;
+
+    private CurrentMembers(Map<String, KnownGroup> changedGroups) {
+        this.changedGroups = changedGroups;
+    }
+
+    /** Asks {@code configServers} which groups have changed. */
+    public static CurrentMembers knownTo(List<Address> configServers) {
+        try (GroupClient client = new GroupClient(configServers)) {
+            return new CurrentMembers(client.survey().otherGroups());
+        }
+    }
+
+    /** The members of the group of {@code named} if one of these replies that they have changed; otherwise {@code named}. */
+    public static List<Address> of(List<Address> named) {
+        return ask(named)
+                .filter(KnownGroups::hasChanged)
+                .map(CurrentMembers::addressesOf)
+                .orElse(named);
+    }
+
+    /** Whether one of {@code named} replies that {@code server} is or was a member of its group. */
+    public static boolean hasEverHad(List<Address> named, Address server) {
+        return named.contains(server)
+                || ask(named)
+                        .filter(group -> group.getAddressesList().contains(server.text()))
+                        .isPresent();
+    }
+
+    private static Optional<KnownGroup> ask(List<Address> named) {
+        try (GroupClient client = new GroupClient(named)) {
+            client.survey();
+            return client.group();
+        }
+    }
+
+    /** The members of the group {@code gid}, which has joined with the addresses {@code joined}. */
+    public List<Address> of(long gid, List<Address> joined) {
+        KnownGroup changed = changedGroups.get(ShardLayers.KIND + " " + gid);
+        return changed == null ? joined : addressesOf(changed);
+    }
+
+    /** {@code config} with the members that its groups have now. */
+    public Config in(Config config) {
+        SortedMap<Long, List<Address>> groups = new TreeMap<>(config.groups());
+        groups.replaceAll(this::of);
+        return new Config(config.version(), config.buckets(), groups);
+    }
+
+    /** The name of the changed group that has or had {@code server} as a member. */
+    Optional<String> changedGroupOf(Address server) {
+        return changedGroups.keySet().stream()
+                .filter(name -> changedGroups.get(name).getAddressesList().contains(server.text()))
+                .findFirst();
+    }
+
+    /** Why the group {@code name} cannot have {@code server}: clients take this address for that of another group. */
+    public Optional<Text> findOtherGroupOf(Address server, String name) {
+        return changedGroupOf(server)
+                .filter(other -> !other.equals(name))
+                .map(other -> Text.of("group.address-of-other-group", server, other));
+    }
+
+    private static List<Address> addressesOf(KnownGroup group) {
+        return Members.of(group.getMembers()).all();
+    }
+}

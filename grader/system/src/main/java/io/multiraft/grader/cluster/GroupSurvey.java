@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import io.multiraft.host.membership.KnownGroups;
+import io.multiraft.host.rpc.GroupView;
+import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.node.Address;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the servers of one group have said about it at about the same time.
+ *
+ * @param views the replies of the admitted servers, by address
+ */
+record GroupSurvey(Map<Address, GroupView> views) {
+    /** The group with the latest committed members that any server knows; empty if none has replied. */
+    Optional<KnownGroup> group() {
+        return views.values().stream()
+                .map(GroupView::getGroup)
+                .max(Comparator.comparingLong(group -> group.getMembers().getIndex()));
+    }
+
+    /** The server that says it leads; that with the highest term if there are several. */
+    Optional<Address> leader() {
+        return views.keySet().stream()
+                .filter(server -> isLeader(server, views.get(server)))
+                .max(Comparator.comparingLong(server -> views.get(server).getTerm()));
+    }
+
+    static boolean isLeader(Address server, GroupView view) {
+        return view.getLeader().equals(server.text());
+    }
+
+    /** The one among {@code candidates} that has replied with the longest log. */
+    Optional<Address> mostUpToDate(List<Address> candidates) {
+        return candidates.stream()
+                .filter(views::containsKey)
+                .max(Comparator.comparingLong(server -> views.get(server).getLastIndex()));
+    }
+
+    /** The other groups whose members have changed, by name, as far as any server knows. */
+    Map<String, KnownGroup> otherGroups() {
+        Map<String, KnownGroup> groups = new TreeMap<>();
+        views.values()
+                .forEach(view -> view.getOtherGroupsMap()
+                        .forEach((name, group) -> groups.merge(name, group, KnownGroups::newer)));
+        return groups;
+    }
+}
