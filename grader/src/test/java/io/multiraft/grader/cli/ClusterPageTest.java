@@ -132,6 +132,9 @@ class ClusterPageTest {
 
         goToStep("end");
         act("#speed :first-child");
+        assertThat(act("[data-gid='2'] [data-action=transfer]"))
+                .startsWith("The leadership has been transferred to shard 2-");
+        assertThat(textOf("#result code")).startsWith("./lab group transfer 127.0.0.1:");
         moveTheKeyAndLetGroup1Leave(bucket);
         awaitWritesReadBack();
         act("[data-action=load]");
@@ -168,6 +171,10 @@ class ClusterPageTest {
             open(cluster);
             assertThat(textOf("#tour h2")).isEqualTo("导览 1/6：分组和日志");
             assertThat(execute("put")).contains(KEY, "已写入");
+            while (!textOf("#result .failed").contains("1F")) { // an election can make the server the leader first
+                click("[data-action=transfer]");
+                await("#result :is(.done, .failed)");
+            }
 
             for (int i = 0; i < 3; i++) {
                 act("[data-action=crash]");

@@ -20,6 +20,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(name = "restart", value = Action.Restart.class),
     @JsonSubTypes.Type(name = "cut-off", value = Action.CutOff.class),
     @JsonSubTypes.Type(name = "reconnect", value = Action.Reconnect.class),
+    @JsonSubTypes.Type(name = "transfer", value = Action.Transfer.class),
     @JsonSubTypes.Type(name = "add-group", value = Action.AddGroup.class),
     @JsonSubTypes.Type(name = "join", value = Action.Join.class),
     @JsonSubTypes.Type(name = "leave", value = Action.Leave.class),
@@ -51,6 +52,9 @@ sealed interface Action {
 
     record Reconnect(String server) implements OnServer {}
 
+    /** Makes the server the leader of its group. */
+    record Transfer(String server) implements OnServer {}
+
     record AddGroup() implements OnGroups {}
 
     record Join(long gid) implements OnGroups {}
@@ -61,7 +65,7 @@ sealed interface Action {
 
     /** Whether the action has no result while a group has no leader. */
     default boolean waitsForLeader() {
-        return this instanceof Put || this instanceof Get || this instanceof OnGroups;
+        return this instanceof Put || this instanceof Get || this instanceof Transfer || this instanceof OnGroups;
     }
 
     /** Parses the body of a request; empty unless it has exactly the fields of an action. */

@@ -9,7 +9,6 @@ import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.host.server.ClientHost;
@@ -36,22 +35,21 @@ final class Clients {
     private static final Address NAME =
             new Address("page-" + ProcessHandle.current().pid());
 
-    private final Destination destination;
-    private final List<Address> configServers;
+    private final RunningCluster cluster;
     private final Supplier<Implementations> code;
     private final Conditions conditions;
 
     /** {@code code} provides the implementation of the client; it is first called when a client is needed. */
     Clients(RunningCluster cluster, Supplier<Implementations> code, Conditions conditions) {
-        this.destination = cluster.destination();
-        this.configServers = cluster.layout().configServers();
+        this.cluster = cluster;
         this.code = Suppliers.memoize(code::get);
         this.conditions = conditions;
     }
 
     /** A client of the key-value store that has not been started. */
     private KvClient createKvClient() {
-        KvClient client = destination.createClient(code.get(), KvClientOptions.DEFAULT.withDeadline(DEADLINE));
+        KvClient client =
+                cluster.destination().createClient(code.get(), KvClientOptions.DEFAULT.withDeadline(DEADLINE));
         return new KvClient() {
             @Override
             public void start(NodeContext context, Services services) {
@@ -74,8 +72,8 @@ final class Clients {
     }
 
     BlockingConfigClient openConfigClient() {
-        ConfigClient client =
-                new RetryingConfigClient(configServers, ConfigClientOptions.DEFAULT.withDeadline(DEADLINE));
+        ConfigClient client = new RetryingConfigClient(
+                cluster.layout().configServers(), ConfigClientOptions.DEFAULT.withDeadline(DEADLINE));
         return new BlockingConfigClient(open(List.of(new ConfigClient() {
             @Override
             public void start(NodeContext context, Services services) {

@@ -4,7 +4,6 @@ package io.multiraft.grader.clusterpage;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
-import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.node.Address;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,7 +52,7 @@ final class ClusterWatcher {
 
     /** Asks the servers for their state. */
     synchronized ClusterView view(CheckedLoad.Counts load) {
-        LocalCluster layout = cluster.layout();
+        RunningCluster.Layout layout = cluster.layout();
         awaitBriefly(observations.nodes().keySet().stream().map(server -> submit(server, ObservedNode.READ_RAFT)));
         if (layout.isSharded()) {
             configs.refresh();
@@ -127,29 +126,25 @@ final class ClusterWatcher {
                 .flatMap(server -> observations.nodes().get(address).raftState());
     }
 
-    private ClusterView.Group configGroup(LocalCluster layout) {
+    private ClusterView.Group configGroup(RunningCluster.Layout layout) {
         return new ClusterView.Group(
                 0, layout.configServers().stream().map(this::localMember).toList(), true, null, List.of(), 0);
     }
 
+    /** A group without {@code local} servers runs in other processes. */
     private ClusterView.Group group(long gid, List<Address> local, Map<Long, List<Address>> joined) {
-        List<Address> remote = joined.getOrDefault(gid, List.of()).stream()
-                .filter(server -> !local.contains(server))
-                .toList();
-        if (!remote.isEmpty()) {
-            remoteGroups.refresh(gid, remote);
+        boolean isRemote = local.isEmpty();
+        if (isRemote) {
+            remoteGroups.refresh(gid, joined.get(gid));
         }
-        Optional<GroupBuckets> buckets = Stream.of(
-                        Optional.ofNullable(bucketQueries.get(gid)).flatMap(BucketQuery::buckets),
-                        remote.isEmpty() ? Optional.<GroupBuckets>empty() : remoteGroups.buckets(gid))
-                .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(GroupBuckets::configVersion));
+        Optional<GroupBuckets> buckets = isRemote
+                ? remoteGroups.buckets(gid)
+                : Optional.ofNullable(bucketQueries.get(gid)).flatMap(BucketQuery::buckets);
         return new ClusterView.Group(
                 gid,
-                Stream.concat(
-                                local.stream().map(this::localMember),
-                                remote.stream().map(server -> remoteGroups.view(gid, server)))
-                        .toList(),
+                isRemote
+                        ? remoteGroups.view(gid)
+                        : local.stream().map(this::localMember).toList(),
                 joined.containsKey(gid),
                 buckets.map(GroupBuckets::configVersion).orElse(null),
                 buckets.map(all -> all.limitedTo(MAX_BUCKETS_PER_GROUP)).orElse(List.of()),

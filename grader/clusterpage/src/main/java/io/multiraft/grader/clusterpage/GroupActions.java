@@ -5,7 +5,6 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
-import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.List;
@@ -17,7 +16,7 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
     private static final int MAX_GROUPS = 12;
 
     ActionResult perform(Action.OnGroups action) {
-        if (!cluster.layout().isSharded()) {
+        if (!cluster.isSharded()) {
             return ActionResult.failed(Text.of("clusterpage.not-sharded"));
         } else if (action instanceof Action.Join join) {
             return join(join.gid());
@@ -41,7 +40,7 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
                 .flatMap(config -> config.groups().keySet().stream())
                 .reduce(0L, Math::max);
         long gid = cluster.addGroup(usedGid);
-        LocalCluster layout = cluster.layout();
+        RunningCluster.Layout layout = cluster.layout();
         return ActionResult.done(Text.of("clusterpage.group-started", gid))
                 .withCommand(CommandLines.of(List.of(
                         "server",

@@ -4,7 +4,6 @@ package io.multiraft.grader.clusterpage;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
@@ -61,7 +60,7 @@ record KeyActions(RunningCluster cluster, Clients clients, Observations observat
     }
 
     private ActionResult.Route routeOf(FollowedCommand followed) {
-        LocalCluster layout = cluster.layout();
+        RunningCluster.Layout layout = cluster.layout();
         List<Text> steps = new ArrayList<>();
         Integer bucket = layout.isSharded() ? Key2BucketID.of(followed.command().getKey(), layout.buckets()) : null;
         if (bucket != null) {
@@ -79,7 +78,8 @@ record KeyActions(RunningCluster cluster, Clients clients, Observations observat
                 steps.stream().map(Text::shown).toList());
     }
 
-    private static List<Text> stepsOf(FollowedCommand.Execution execution, KvCommand command, LocalCluster layout) {
+    private static List<Text> stepsOf(
+            FollowedCommand.Execution execution, KvCommand command, RunningCluster.Layout layout) {
         List<Text> steps = new ArrayList<>();
         layout.groups().forEach((gid, members) -> {
             if (layout.isSharded() && members.contains(execution.address())) {

@@ -119,7 +119,9 @@ final class ObservedNode implements Node {
 
     /** A leader appends only entries of its own term. A server without peers sends none, and leads from its start. */
     private void addUnsentEntries(RaftStatus leader) {
-        if (definition.peers().isEmpty() && leader.lastIndex() > lastIndexAtStart) {
+        if (definition.peers().isEmpty()
+                && leader.lastIndex() > lastIndexAtStart
+                && logTerms.termAt(lastIndexAtStart + 1).isEmpty()) {
             logTerms.set(lastIndexAtStart + 1, leader.term());
         }
         if (logTerms.contains(leader.term())) {

@@ -38,7 +38,7 @@ final class PageBackend {
         this.load = new CheckedLoad(clients);
         this.watcher = new ClusterWatcher(cluster, conditions, observations, configs);
         this.keyActions = new KeyActions(cluster, clients, observations, commands);
-        this.serverActions = new ServerActions(cluster, conditions, observations);
+        this.serverActions = new ServerActions(cluster, conditions, observations, commands);
         this.groupActions = new GroupActions(cluster, clients, configs, commands);
     }
 

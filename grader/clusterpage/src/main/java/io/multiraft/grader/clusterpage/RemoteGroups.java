@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
+import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.node.Address;
@@ -14,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The status of servers that run in other processes. Queries them in the background. Not thread-safe. */
+/** The status of groups that run in other processes. Queries them in the background. Not thread-safe. */
 final class RemoteGroups {
     private static final long PAUSE_SECONDS = 1;
 
@@ -27,7 +28,8 @@ final class RemoteGroups {
             queries.put(
                     gid,
                     CompletableFuture.runAsync(
-                                    () -> replies.put(gid, ShardedStatusQuery.queryGroup(gid, servers)),
+                                    () -> replies.put(
+                                            gid, ShardedStatusQuery.queryGroup(gid, CurrentMembers.of(servers))),
                                     query -> new Thread(query, "page-query").start())
                             .thenRunAsync(
                                     () -> {},
@@ -41,20 +43,19 @@ final class RemoteGroups {
                 .map(group -> new GroupBuckets(group.configVersion(), group.buckets()));
     }
 
-    ClusterView.Member view(long gid, Address address) {
-        Optional<StatusQuery.ServerStatus> status = Stream.ofNullable(replies.get(gid))
+    /** The servers of a group; none before the first reply. */
+    List<ClusterView.Member> view(long gid) {
+        return Stream.ofNullable(replies.get(gid))
                 .flatMap(group -> group.servers().servers().stream())
-                .filter(server -> server.address().equals(address.text()))
-                .findFirst();
-        Optional<StatusQuery.ServerStatus> reply = status.filter(StatusQuery.ServerStatus::reachable);
-        return new ClusterView.Member(
-                address.text(),
-                reply.map(StatusQuery.ServerStatus::server).orElse(address.text()),
-                false,
-                status.isPresent() && reply.isEmpty(),
-                false,
-                null,
-                reply.map(RemoteGroups::raftOf).orElse(null));
+                .map(server -> new ClusterView.Member(
+                        server.address(),
+                        server.reachable() ? server.server() : server.address(),
+                        false,
+                        !server.reachable(),
+                        false,
+                        null,
+                        server.reachable() ? raftOf(server) : null))
+                .toList();
     }
 
     /** A status does not contain the terms of the entries. */

@@ -5,29 +5,59 @@ import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import java.util.List;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** The servers of {@code ./lab cluster up} while they run. They can be crashed and restarted, and groups added. */
 public final class RunningCluster {
+    private final LocalCluster cluster;
+    private final LocalMembers members;
     private final Implementations code;
     private final ForegroundServers servers;
     private final Routes routes;
-    private volatile LocalCluster layout;
 
     /** Takes over {@code servers}, which run {@code code} and have been started. */
-    public RunningCluster(LocalCluster layout, Implementations code, ForegroundServers servers, Routes routes) {
-        this.layout = layout;
+    public RunningCluster(LocalCluster cluster, Implementations code, ForegroundServers servers, Routes routes) {
+        this.cluster = cluster;
+        this.members = new LocalMembers(cluster.folder());
         this.code = code;
         this.servers = servers;
         this.routes = routes;
     }
 
-    LocalCluster layout() {
-        return layout;
+    boolean isSharded() {
+        return cluster.isSharded();
+    }
+
+    /**
+     * The present servers of all groups.
+     *
+     * @param configServers none if the cluster is a single group
+     * @param buckets the number of buckets
+     */
+    record Layout(List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
+        boolean isSharded() {
+            return !configServers.isEmpty();
+        }
+
+        /** The servers of the group to which {@code server} belongs; none if it has been removed. */
+        List<Address> groupOf(Address server) {
+            return Stream.concat(Stream.of(configServers), groups.values().stream())
+                    .filter(group -> group.contains(server))
+                    .findFirst()
+                    .orElse(List.of());
+        }
+    }
+
+    /** Reads the layout anew, because {@code ./lab group} may have changed it. */
+    Layout layout() {
+        return new Layout(members.configServers(), members.groups(), cluster.buckets());
     }
 
     ForegroundServers servers() {
@@ -35,10 +65,10 @@ public final class RunningCluster {
     }
 
     Destination destination() {
-        return layout.isSharded()
-                ? new Destination.Sharded(layout.configServers())
-                : new Destination.SingleGroup(
-                        layout.groups().get(layout.groups().firstKey()));
+        SortedMap<Long, List<Address>> groups = members.groups();
+        return isSharded()
+                ? new Destination.Sharded(members.configServers())
+                : new Destination.SingleGroup(groups.get(groups.firstKey()));
     }
 
     synchronized void crash(Address server) {
@@ -52,8 +82,8 @@ public final class RunningCluster {
      */
     synchronized void restart(Address server) {
         if (servers.running(server).isEmpty()) {
-            layout.openServer(server, code, servers, routes);
-            start(List.of(server));
+            cluster.restart(server, code, servers, routes);
+            requireRunning(server);
         }
     }
 
@@ -65,23 +95,17 @@ public final class RunningCluster {
      * @throws CannotRunException if a server does not start
      */
     synchronized long addGroup(long usedGid) {
-        long gid = Math.max(usedGid, layout.groups().lastKey()) + 1;
-        LocalCluster larger = layout.withGroup(gid);
-        List<Address> members = larger.groups().get(gid);
-        members.forEach(member -> larger.openServer(member, code, servers, routes));
-        larger.save();
-        layout = larger;
-        start(members);
+        long gid = Math.max(usedGid, members.groups().lastKey()) + 1;
+        members.addGroup(gid);
+        servers.runRepeatedTask(); // starts the servers that are new in the cluster's file
+        members.groups().get(gid).forEach(this::requireRunning);
         return gid;
     }
 
-    private void start(List<Address> opened) {
-        servers.start();
-        Optional<String> failure = opened.stream()
-                .flatMap(server -> servers.failureOf(server).stream())
-                .findFirst();
-        if (failure.isPresent()) {
-            throw new CannotRunException(failure.get());
+    private void requireRunning(Address server) {
+        if (servers.running(server).isEmpty()) {
+            throw new CannotRunException(
+                    servers.failureOf(server).orElseGet(() -> Text.format("clusterpage.not-started", server)));
         }
     }
 }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
+import io.multiraft.grader.cluster.GroupAdmin;
+import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import java.util.List;
+import java.util.Optional;
 
-/** Crashes, restarts, cuts off and reconnects the servers of this process. */
-record ServerActions(RunningCluster cluster, Conditions conditions, Observations observations) {
+/** Crashes, restarts, cuts off and reconnects the servers of this process, and transfers the leadership to them. */
+record ServerActions(RunningCluster cluster, Conditions conditions, Observations observations, CommandLines commands) {
 
     ActionResult perform(Action.OnServer action) {
         return observations.nodes().entrySet().stream()
@@ -23,12 +27,28 @@ record ServerActions(RunningCluster cluster, Conditions conditions, Observations
         } else if (action instanceof Action.Restart) {
             cluster.restart(server);
             return report(Text.of("clusterpage.restarted", name));
+        } else if (action instanceof Action.Transfer) {
+            return transferTo(server, name).withCommand(commands.forCluster("group", "transfer", server.text()));
         } else if (action instanceof Action.CutOff) {
             conditions.cutOff(server);
             return report(Text.of("clusterpage.cut-off", name));
         }
         conditions.reconnect(server);
         return report(Text.of("clusterpage.reconnected", name));
+    }
+
+    private ActionResult transferTo(Address server, String name) {
+        List<Address> group = cluster.layout().groupOf(server);
+        if (group.isEmpty()) {
+            return ActionResult.failed(Text.of("clusterpage.unknown-server", name));
+        }
+        try (GroupAdmin admin =
+                new GroupAdmin(group, Clients.DEADLINE.multipliedBy(conditions.slowdown()), waitingFor -> {})) {
+            admin.transfer(Optional.of(server));
+            return report(Text.of("clusterpage.transferred", name));
+        } catch (GroupChangeException e) {
+            return ActionResult.failed(Text.verbatim(e.getMessage()));
+        }
     }
 
     private ActionResult report(Text effect) {

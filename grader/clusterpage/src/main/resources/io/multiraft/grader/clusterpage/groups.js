@@ -27,9 +27,11 @@ function log(raft, followedIndex) {
 }
 
 /** @param {Member} server */
-function serverButtons({ address: server, local, down, cutOff }) {
+function serverButtons({ address: server, local, down, cutOff, raft }) {
   if (!local) return [say('other-process')];
-  return [down ? 'restart' : 'crash', cutOff ? 'reconnect' : 'cut-off'].map((action) => actionButton(say(action), { action, server }));
+  const buttons = [down ? 'restart' : 'crash', cutOff ? 'reconnect' : 'cut-off'].map((action) => actionButton(say(action), { action, server }));
+  const canLead = raft && raft.role !== 'leader' && !cutOff;
+  return canLead ? [...buttons, actionButton(say('transfer'), { action: 'transfer', server }, { title: say('transfer-details') })] : buttons;
 }
 
 /**

@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -34,6 +38,9 @@ import java.util.stream.IntStream;
  * for each important event, such as the start of a server or a new leader.
  */
 public final class ForegroundServers {
+    private static final int HAND_OVER_SECONDS = 5;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean printsTrace;
@@ -49,7 +56,9 @@ public final class ForegroundServers {
     private final Map<Address, String> failures = new ConcurrentHashMap<>();
     private final List<RunningServer> notStarted = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
-    private final CompletableFuture<Void> allStopped = new CompletableFuture<>();
+    private final Set<String> reportedProblems = new HashSet<>();
+    private Runnable repeatedTask = () -> {};
+    private volatile boolean isStarted;
 
     private record RunningServer(ServerDefinition definition, Path data, Server server) {
         String name() {
@@ -98,7 +107,7 @@ public final class ForegroundServers {
                     routes,
                     listener,
                     notice -> printError(name + ": " + notice));
-            add(new RunningServer(definition, data, server));
+            register(new RunningServer(definition, data, server));
             if (!server.listenAddress().equals(definition.address())) {
                 printLine(Text.format("cluster.listening", name, server.listenAddress()));
             }
@@ -108,7 +117,7 @@ public final class ForegroundServers {
     }
 
     /** Adds a server, in place of a stopped one with the same address. */
-    private void add(RunningServer opened) {
+    private void register(RunningServer opened) {
         Address address = opened.definition().address();
         servers.add(opened);
         servers.removeIf(
@@ -160,9 +169,6 @@ public final class ForegroundServers {
     public boolean start() {
         List<RunningServer> starting = List.copyOf(notStarted);
         notStarted.clear();
-        starting.forEach(each -> {
-            CompletableFuture<?> unused = each.server().stopped().thenRun(this::checkAllStopped);
-        });
         List<CompletableFuture<StatusReply>> starts =
                 starting.stream().map(each -> each.server().start()).toList();
         return IntStream.range(0, starting.size()).allMatch(i -> awaitStart(starting.get(i), starts.get(i)))
@@ -172,6 +178,7 @@ public final class ForegroundServers {
     private boolean awaitStart(RunningServer starting, CompletableFuture<StatusReply> start) {
         try {
             StatusReply status = start.join();
+            isStarted = true;
             printLine(Text.format(
                     "cluster.ready",
                     starting.name(),
@@ -188,16 +195,41 @@ public final class ForegroundServers {
         }
     }
 
-    private void checkAllStopped() {
-        if (crashed.isEmpty()
-                && servers.stream().allMatch(each -> each.server().stopped().isDone())) {
-            allStopped.complete(null);
+    /** Returns when all servers have stopped by themselves, or when one of them has found the disk full. */
+    public void awaitStopped() {
+        while (!diskFull.isDone() && !haveAllStopped()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            runRepeatedTask();
         }
     }
 
-    /** Returns when all servers have stopped by themselves, or when one of them has found the disk full. */
-    public void awaitStopped() {
-        CompletableFuture.anyOf(allStopped, diskFull).join();
+    private synchronized boolean haveAllStopped() {
+        return servers.stream().allMatch(each -> each.server().stopped().isDone()) && crashed.isEmpty();
+    }
+
+    /** Lets {@link #awaitStopped} run {@code task} several times per second. */
+    void repeatWhileRunning(Runnable task) {
+        repeatedTask = task;
+    }
+
+    /** Runs the repeated task now. The running servers must not stop because of a problem with another one. */
+    public synchronized void runRepeatedTask() {
+        try {
+            repeatedTask.run();
+        } catch (CannotRunException e) {
+            if (reportedProblems.add(e.getMessage())) {
+                printError(e.getMessage());
+            }
+        }
+    }
+
+    /** Opens and starts servers, given by their data directories, while the others already run. */
+    synchronized void add(Map<Path, ServerDefinition> added, Routes routes) {
+        try {
+            added.forEach((data, definition) -> open(definition, data, routes));
+        } finally {
+            start(); // a server that was opened would otherwise keep its port without ever replying
+        }
     }
 
     /** The server at {@code address}; empty if it has stopped or was never opened. */
@@ -238,7 +270,20 @@ public final class ForegroundServers {
         return refused.isEmpty() || diskFull.isDone() ? ExitCode.FAILURE : ExitCode.CANNOT_START;
     }
 
+    /** A single server leaves a running group behind, which then need not wait for an election timeout. */
+    private void handOver() {
+        if (servers.size() == 1 && isStarted) {
+            servers.get(0)
+                    .server()
+                    .handOver()
+                    .orTimeout(HAND_OVER_SECONDS, TimeUnit.SECONDS)
+                    .handle((done, failure) -> done) // a server that has failed or hangs is stopped all the same
+                    .join();
+        }
+    }
+
     private void stop() {
+        handOver();
         servers.forEach(each -> each.server().stop());
         servers.forEach(each -> printLine(Text.format("cluster.stopped", each.name())));
     }

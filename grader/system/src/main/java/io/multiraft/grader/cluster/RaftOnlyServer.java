@@ -3,6 +3,8 @@ package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.kv.KvLimits;
@@ -60,13 +62,12 @@ final class RaftOnlyServer implements Node, StateMachine {
         this.members = members;
     }
 
-    /** Defines the server at the position {@code id} of {@code members}, counted from 1. */
-    static ServerDefinition define(RaftFactory raftFactory, int id, List<Address> members) {
-        RaftOnlyServer server = new RaftOnlyServer(raftFactory, members);
+    static ServerDefinition define(RaftFactory raftFactory, GroupPosition position) {
+        RaftAccess access = new RaftAccess(raftFactory, position);
+        RaftOnlyServer server = new RaftOnlyServer(access, position.membersWithSelf());
         return ServerDefinition.groupMember(
-                new NodeIdentity(KIND, Integer.toString(id)),
-                id,
-                members,
+                new NodeIdentity(KIND, Integer.toString(position.id())),
+                access,
                 List.of(KvServiceGrpc.getServiceDescriptor(), RaftServiceGrpc.getServiceDescriptor()),
                 server,
                 () -> server.raft.status());
@@ -76,7 +77,7 @@ final class RaftOnlyServer implements Node, StateMachine {
     public void start(NodeContext context, Services services) {
         storage = context.storage();
         raft = raftFactory.create(
-                new RaftConfig(members, ServiceOptions.BATCHED.raft()), this, (term, role) -> pending.clear());
+                new RaftConfig(members, ServiceOptions.REAL_SERVERS.raft()), this, (term, role) -> pending.clear());
         raft.start(context, services);
         services.handleAsync(KvServiceGrpc.getDoCommandMethod(), this::doCommand);
     }
@@ -110,7 +111,7 @@ final class RaftOnlyServer implements Node, StateMachine {
             Optional.ofNullable(pending.remove(entry)).ifPresent(reply -> reply.send(result));
         }
         bytesSinceCompaction += entry.size();
-        if (bytesSinceCompaction >= ServiceOptions.BATCHED.compactAfterBytes()) {
+        if (bytesSinceCompaction >= ServiceOptions.REAL_SERVERS.compactAfterBytes()) {
             bytesSinceCompaction = 0;
             raft.compact(index);
         }
