@@ -51,8 +51,9 @@ class LiveTest {
         for (String fault : FAULTS) {
             assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
         }
-        assertThat(report.at("/faults/wipe").asLong()).isPositive();
-        assertThat(report.at("/faults/swap").asLong()).isPositive();
+        for (String fault : List.of("wipe", "swap", "transfer", "replace")) {
+            assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
+        }
         for (String operation : List.of("get", "put", "append", "delete")) {
             assertThat(report.at("/operations/" + operation).asLong())
                     .as(operation)

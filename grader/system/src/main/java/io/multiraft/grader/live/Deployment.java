@@ -18,7 +18,7 @@ final class Deployment implements AutoCloseable {
     /**
      * Creates all servers, without starting them.
      *
-     * @param groups names of the servers of each group, by the name of the group; the iteration order must be the same
+     * @param groups names of all servers that each group will ever have, by the name of the group; the iteration order must be the same
      *     in each run
      */
     Deployment(Map<String, List<String>> groups, ServerProcessFactory factory) {
@@ -44,6 +44,11 @@ final class Deployment implements AutoCloseable {
     /** The names of all servers. */
     List<String> serverNames() {
         return groups.stream().flatMap(group -> group.serverNames().stream()).toList();
+    }
+
+    /** Starts the next unused server of {@code group}, which waits to be added. Returns its name. */
+    String startNewServer(ProcessGroup group) {
+        return group.startNewServer(groups.get(0).serverNames());
     }
 
     /** The addresses at which clients reach {@code servers}. */

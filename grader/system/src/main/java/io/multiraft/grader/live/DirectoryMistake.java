@@ -8,7 +8,6 @@ import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.IdentityRecord;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
-import io.multiraft.node.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +49,7 @@ record DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder
         move(directory, original);
         boolean isWipe = fault.kind() == LiveFault.Kind.WIPE;
         if (!isWipe) {
-            createForeign(directory, deployment.addresses(List.of(victim)).get(0), status);
+            createForeign(directory, original, status);
         }
         eventLog.append("kill -9 the rest of its group; restart " + lagging + ", and " + victim + " with "
                 + (isWipe ? "an empty directory" : "the directory of another cluster"));
@@ -79,22 +78,20 @@ record DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder
                 .or(() -> group.process(victim).awaitRefusal());
     }
 
-    /** Creates the directory that the server would have in a new cluster at the same addresses. */
-    private static void createForeign(Path directory, Address address, ServerStatus status) {
+    /** Creates the directory that the server would have in another cluster with the same addresses and changes. */
+    private static void createForeign(Path directory, Path original, ServerStatus status) {
         String[] kindAndId = status.server().split(" ", 2);
-        Identity.Builder identity = Identity.newBuilder()
-                .setGroup(status.server().replaceFirst("[ -]\\d+$", ""))
-                .setAddress(address.text())
-                .addAllMembers(status.members())
-                .setDirectory(FOREIGN)
-                .setCluster(FOREIGN);
-        status.members().stream()
-                .filter(member -> !member.equals(address.text()))
-                .forEach(peer -> identity.putPeers(
-                        peer, KnownDirectory.newBuilder().setId(FOREIGN + peer).build()));
-        try (LevelDbStorage storage =
-                LevelDbStorage.open(directory, new NodeIdentity(kindAndId[0], kindAndId[1]), warning -> {})) {
-            IdentityRecord.write(storage, identity.build());
+        NodeIdentity node = new NodeIdentity(kindAndId[0], kindAndId[1]);
+        try (LevelDbStorage own = LevelDbStorage.open(original, node, warning -> {});
+                LevelDbStorage foreign = LevelDbStorage.open(directory, node, warning -> {})) {
+            Identity stored = IdentityRecord.readOrCreate(own);
+            Identity.Builder identity =
+                    stored.toBuilder().setDirectory(FOREIGN).setCluster(FOREIGN).clearOtherGroups();
+            stored.getPeersMap()
+                    .keySet()
+                    .forEach(peer -> identity.putPeers(
+                            peer, KnownDirectory.newBuilder().setId(FOREIGN + peer).build()));
+            IdentityRecord.write(foreign, identity.build());
         } catch (DataDirectoryException e) {
             throw new NotReadyException("The run cannot continue: " + e.getMessage() + ".");
         }

@@ -40,7 +40,16 @@ public record LiveFault(
         /** A server is restarted with an empty data directory. */
         WIPE,
         /** A server is restarted with the data directory of another cluster. */
-        SWAP;
+        SWAP,
+        /** The leader hands over to another server. */
+        TRANSFER,
+        /** A new server replaces a member, which may have lost its disk. */
+        REPLACE;
+
+        /** Whether this is a {@link GroupChange}, which is the first fault of its episode. */
+        boolean isGroupChange() {
+            return this == TRANSFER || this == REPLACE;
+        }
 
         /** Whether this is a {@link DirectoryMistake}, which is an episode of its own. */
         boolean isDirectoryMistake() {
@@ -70,6 +79,11 @@ public record LiveFault(
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** The same fault in the group with this index. */
+    LiveFault inGroup(int index) {
+        return new LiveFault(index, kind, target, seed, startMillis, durationMillis);
     }
 
     /** End time, relative to the end of the episode's gap. */

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.live.LiveFault.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -32,6 +37,7 @@ final class LiveFaultInjector {
     private final PriorityQueue<ScheduledAction> pendingActions =
             new PriorityQueue<>(Comparator.comparingLong(ScheduledAction::atMillis));
     private final List<String> killedServers = new ArrayList<>();
+    private final Set<Kind> unimplemented = EnumSet.noneOf(Kind.class);
     private long episodeStartNanos;
 
     /** An action and its time, relative to the end of the episode's gap. */
@@ -85,8 +91,39 @@ final class LiveFaultInjector {
             counts.merge(first.kind().label(), 1L, Long::sum);
             return new DirectoryMistake(first, deployment, folder, eventLog).run();
         }
-        episode.faults()
-                .forEach(fault -> pendingActions.add(new ScheduledAction(fault.startMillis(), () -> inject(fault))));
+        return first.kind().isGroupChange()
+                ? runGroupChange(first, episode.faults().subList(1, episode.faults().size()))
+                : runOverlapping(episode.faults());
+    }
+
+    /** Does nothing if the implementation is known to lack the optional step for the change. */
+    private Optional<String> runGroupChange(LiveFault fault, List<LiveFault> disturbances) throws InterruptedException {
+        if (unimplemented.contains(fault.kind())) {
+            return Optional.empty();
+        }
+        ProcessGroup group = deployment.group(fault.group());
+        String target = selectTargets(fault, group, group.leader()).get(0);
+        try (GroupChange change = new GroupChange(fault, target, deployment, folder, eventLog)) {
+            Optional<String> problem = change.begin();
+            problem = problem.isPresent() ? problem : runOverlapping(disturbances);
+            problem = problem.isPresent() ? problem : change.finish(stop);
+            counts.merge(fault.kind().label(), 1L, Long::sum);
+            return problem;
+        } catch (GroupChangeException e) {
+            if (e.reason() != GroupChangeException.Reason.NOT_IMPLEMENTED) {
+                throw new Violation(
+                        Property.LIVENESS,
+                        "./lab group " + fault.kind().label() + " has failed for server " + target + ": " + e.getMessage());
+            }
+            unimplemented.add(fault.kind());
+            eventLog.append("this Raft lacks the optional step " + (fault.kind() == Kind.TRANSFER ? "1F" : "1G")
+                    + "; the run has no faults of the kind " + fault.kind().label());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> runOverlapping(List<LiveFault> faults) throws InterruptedException {
+        faults.forEach(fault -> pendingActions.add(new ScheduledAction(fault.startMillis(), () -> inject(fault))));
         episodeStartNanos = System.nanoTime();
         for (ScheduledAction next = pendingActions.poll(); next != null; next = pendingActions.poll()) {
             if (stop.await(Math.max(0, next.atMillis() - millisSinceEpisodeStart()), TimeUnit.MILLISECONDS)) {
@@ -130,7 +167,7 @@ final class LiveFaultInjector {
                 disruptLinks(
                         fault, selectPeers(fault, group, targets.get(0)), targets.get(0), targetText, durationText);
             case CUT_FROM_CLIENTS -> cutFromClients(fault, targets.get(0), targetText + durationText);
-            case WIPE, SWAP -> throw new IllegalArgumentException(fault + " must be an episode of its own");
+            case WIPE, SWAP, TRANSFER, REPLACE -> throw new IllegalArgumentException(fault + " must begin an episode");
         }
     }
 

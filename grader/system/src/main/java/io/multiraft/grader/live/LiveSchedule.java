@@ -66,7 +66,16 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
     /** A run has one mistake of each kind, and another one in each period of this length. */
     private static final int SECONDS_PER_MISTAKE = 40;
 
+    /** A run with mistakes has a transfer and a replacement, and another pair in each period of this length. */
+    private static final int SECONDS_PER_GROUP_CHANGE = 20;
+
+    /** Each new server needs a link to every other one from the beginning of the run. */
+    private static final int MAX_REPLACEMENTS = 6;
+
     private static final int OVERLAP_PERMILLE = 300;
+
+    /** How often another fault hits a group while it changes its leader or its members. */
+    private static final int DISTURBED_CHANGE_PERMILLE = 600;
 
     /**
      * The compaction threshold is between 2 KiB and 32 KiB; clients write far more than that, so logs are compacted
@@ -104,7 +113,8 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
     }
 
     /**
-     * Generates a schedule: first each kind of fault once, then random ones, and mistakes with directories in between.
+     * Generates a schedule: first each kind of fault once, then random ones. Mistakes with directories, transfers and
+     * replacements come in between.
      *
      * @param seconds approximate length; the schedule is longer if this is not enough for one fault of each kind
      * @param groups number of groups of servers
@@ -137,7 +147,33 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
             Episode mistake = randomMistake(i % 2 == 0 ? Kind.WIPE : Kind.SWAP, groups, random);
             episodes.add(random.nextInt(episodes.size()), mistake);
         }
+        int changes = mistakes == 0 ? 0 : 1 + seconds / SECONDS_PER_GROUP_CHANGE;
+        for (int i = 0; i < changes + Math.min(changes, MAX_REPLACEMENTS); i++) {
+            Episode change = randomGroupChange(i < changes ? Kind.TRANSFER : Kind.REPLACE, scale, groups, random);
+            episodes.add(random.nextInt(episodes.size()), change);
+        }
         return new LiveSchedule(seed, seconds, compactAfterBytes, episodes);
+    }
+
+    private static Episode randomGroupChange(Kind kind, double scale, int groups, SimRandom random) {
+        int group = random.nextInt(groups);
+        Target target = kind == Kind.REPLACE && random.chancePermille(500) ? Target.LEADER : Target.FOLLOWER;
+        List<LiveFault> faults =
+                new ArrayList<>(List.of(new LiveFault(group, kind, target, random.nextInt(1_000_000), 0, 0)));
+        if (random.chancePermille(DISTURBED_CHANGE_PERMILLE)) {
+            Kind other = LATER_KINDS.get(random.nextInt(LATER_KINDS.size()));
+            long startMillis = random.nextLong(kind == Kind.REPLACE ? 1_500 : 100);
+            faults.add(randomFault(other, startMillis, scale, 1, random).inGroup(group));
+        }
+        return new Episode(random.nextLong(300, 1_500), faults);
+    }
+
+    /** How many members of the group with this index are replaced. */
+    int replacementsIn(int group) {
+        return (int) episodes.stream()
+                .flatMap(episode -> episode.faults().stream())
+                .filter(fault -> fault.kind() == Kind.REPLACE && fault.group() == group)
+                .count();
     }
 
     private static Episode randomMistake(Kind kind, int groups, SimRandom random) {

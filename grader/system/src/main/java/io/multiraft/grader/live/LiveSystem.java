@@ -61,16 +61,16 @@ final class LiveSystem implements AutoCloseable {
             HistoryRecorder recorder) {
         this.code = code;
         this.eventLog = eventLog;
-        Map<String, List<String>> groups = serversByGroup(isSharded);
+        Map<String, List<String>> groups = serversByGroup(isSharded, schedule);
         deployment = new Deployment(groups, new ServerProcessFactory(setup, schedule, folder, groups));
         if (isSharded) {
-            List<Address> configServers = deployment.addresses(groups.get(CONFIG));
+            List<Address> configServers = deployment.addresses(firstServers(groups.get(CONFIG)));
             SortedMap<Long, List<Address>> addresses = new TreeMap<>();
-            gids().forEach(gid -> addresses.put(gid, deployment.addresses(groups.get(Long.toString(gid)))));
+            gids().forEach(gid -> addresses.put(gid, deployment.addresses(firstServers(groups.get(Long.toString(gid))))));
             destination = new Destination.Sharded(configServers);
             reconfigurer = Optional.of(new Reconfigurer(configServers, addresses, setup.seed(), eventLog, recorder));
         } else {
-            destination = new Destination.SingleGroup(deployment.addresses(groups.get(KV)));
+            destination = new Destination.SingleGroup(deployment.addresses(firstServers(groups.get(KV))));
             reconfigurer = Optional.empty();
         }
     }
@@ -84,20 +84,25 @@ final class LiveSystem implements AutoCloseable {
         return LongStream.rangeClosed(1, SHARD_GROUPS);
     }
 
-    /** The names of the servers of each group; a group that owns buckets has its gid as its name. */
-    private static Map<String, List<String>> serversByGroup(boolean isSharded) {
+    /** Those of all the servers of a group with which it begins. The others replace members later. */
+    static List<String> firstServers(List<String> all) {
+        return all.subList(0, SERVERS_PER_GROUP);
+    }
+
+    /** The names of all servers that each group will ever have; a group that owns buckets has its gid as its name. */
+    private static Map<String, List<String>> serversByGroup(boolean isSharded, LiveSchedule schedule) {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         if (isSharded) {
-            groups.put(CONFIG, serverNames("c"));
-            gids().forEach(gid -> groups.put(Long.toString(gid), serverNames(gid + "-")));
+            groups.put(CONFIG, serverNames("c", schedule.replacementsIn(0)));
+            gids().forEach(gid -> groups.put(Long.toString(gid), serverNames(gid + "-", schedule.replacementsIn((int) gid))));
         } else {
-            groups.put(KV, serverNames(""));
+            groups.put(KV, serverNames("", schedule.replacementsIn(0)));
         }
         return groups;
     }
 
-    private static List<String> serverNames(String prefix) {
-        return IntStream.rangeClosed(1, SERVERS_PER_GROUP)
+    private static List<String> serverNames(String prefix, int replacements) {
+        return IntStream.rangeClosed(1, SERVERS_PER_GROUP + replacements)
                 .mapToObj(id -> prefix + id)
                 .toList();
     }
@@ -134,9 +139,9 @@ final class LiveSystem implements AutoCloseable {
      * Violation} if this takes too long. To be called when all faults are healed and all clients have stopped.
      */
     void settle() throws InterruptedException {
-        if (destination instanceof Destination.Sharded sharded) {
-            reconfigurer.orElseThrow().joinAll();
-            awaitSettled(sharded.configServers());
+        if (reconfigurer.isPresent()) {
+            reconfigurer.get().joinAll();
+            awaitSettled(deployment.addresses(deployment.group(0).serverNames()));
         }
     }
 

@@ -5,15 +5,17 @@ import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
 
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.node.Address;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** The server processes of one Raft group. */
@@ -21,9 +23,11 @@ final class ProcessGroup implements AutoCloseable {
     private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final String name;
-    private final List<String> serverNames;
+    private final List<String> serverNames = new CopyOnWriteArrayList<>();
+    private final Deque<String> unusedNames;
+    private final ServerProcessFactory factory;
     private final Links links;
-    private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
+    private final Map<String, ServerProcess> processes = new ConcurrentHashMap<>();
     private final Map<String, Address> addresses = new ConcurrentHashMap<>();
     private final Set<String> paused = ConcurrentHashMap.newKeySet();
 
@@ -31,14 +35,31 @@ final class ProcessGroup implements AutoCloseable {
      * Creates the servers of the group, without starting them.
      *
      * @param name name of the group
-     * @param serverNames names of its servers, in the order of their ids
+     * @param allNames names of all servers that it will ever have, in the order of their ids
      * @param links the links through which the servers are reached
      */
-    ProcessGroup(String name, List<String> serverNames, Links links, ServerProcessFactory factory) {
+    ProcessGroup(String name, List<String> allNames, Links links, ServerProcessFactory factory) {
         this.name = name;
-        this.serverNames = List.copyOf(serverNames);
         this.links = links;
+        this.factory = factory;
+        serverNames.addAll(LiveSystem.firstServers(allNames));
+        unusedNames = new ArrayDeque<>(allNames.subList(serverNames.size(), allNames.size()));
         serverNames.forEach(server -> processes.put(server, factory.create(server, this, links)));
+    }
+
+    /** Starts a server that waits to join the group, and returns its name. */
+    String startNewServer(List<String> configServers) {
+        String server = unusedNames.remove();
+        processes.put(server, factory.create(server, this, configServers, links));
+        serverNames.add(server);
+        process(server).start();
+        return server;
+    }
+
+    /** Kills {@code server} for good. */
+    void retire(String server) {
+        serverNames.remove(server);
+        process(server).close();
     }
 
     /** The name of the group. */
@@ -46,9 +67,9 @@ final class ProcessGroup implements AutoCloseable {
         return name;
     }
 
-    /** The names of all servers, in the order of their ids. */
+    /** The names of the present servers, in the order of their ids. */
     List<String> serverNames() {
-        return serverNames;
+        return List.copyOf(serverNames);
     }
 
     /** The process of the server {@code name}. */

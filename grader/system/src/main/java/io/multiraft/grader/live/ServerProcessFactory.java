@@ -16,12 +16,20 @@ import java.util.stream.Stream;
  * through other proxies: {@code --route A=B} tells a server to reach its peer A through the proxy B.
  *
  * @param setup selects the implementations that the servers run
- * @param groups the names of the servers of each group
+ * @param groups the names of all servers that each group will ever have
  */
 record ServerProcessFactory(
         LiveSetup setup, LiveSchedule schedule, RunFolder folder, Map<String, List<String>> groups) {
-    /** Creates the process of the server {@code name}, without starting it. */
+    /** Creates the process of one of the first servers of a group, without starting it. */
     ServerProcess create(String name, ProcessGroup group, Links links) {
+        List<String> configServers = groups.containsKey(LiveSystem.CONFIG)
+                ? LiveSystem.firstServers(groups.get(LiveSystem.CONFIG))
+                : List.of();
+        return create(name, group, configServers, links);
+    }
+
+    /** Creates the process of any server. One that is not among the present servers of {@code group} joins them. */
+    ServerProcess create(String name, ProcessGroup group, List<String> configServers, Links links) {
         List<Layer> layers = switch (group.name()) {
             case LiveSystem.KV -> ProcessLayers.KV_SERVER;
             case LiveSystem.CONFIG -> ProcessLayers.CONFIG_SERVER;
@@ -31,16 +39,19 @@ record ServerProcessFactory(
         List<String> command = new ArrayList<>(setup.labCommand());
         command.addAll(List.of("server", ownsBuckets ? "shard" : group.name()));
         if (ownsBuckets) {
-            command.addAll(List.of("--gid", group.name(), "--config", addresses(groups.get(LiveSystem.CONFIG), links)));
+            command.addAll(List.of("--gid", group.name(), "--config", addresses(configServers, links)));
         }
-        command.addAll(List.of("--id", Integer.toString(group.serverNames().indexOf(name) + 1)));
+        command.addAll(List.of("--id", Integer.toString(groups.get(group.name()).indexOf(name) + 1)));
         command.addAll(List.of("--peers", addresses(group.serverNames(), links)));
+        if (!group.serverNames().contains(name)) {
+            command.addAll(List.of("--join", address(name, links)));
+        }
         command.addAll(List.of("--listen", "127.0.0.1:0", "--until-eof"));
         command.addAll(List.of("--data", folder.dataDirectory(name).toString()));
         command.addAll(List.of("--compact-after", Long.toString(schedule.compactAfterBytes())));
         // a group that owns buckets connects to all servers, any other group only to its own members
         Stream<String> peers =
-                ownsBuckets ? groups.values().stream().flatMap(List::stream) : group.serverNames().stream();
+                ownsBuckets ? groups.values().stream().flatMap(List::stream) : groups.get(group.name()).stream();
         peers.filter(other -> !other.equals(name))
                 .forEach(other -> command.addAll(
                         List.of("--route", address(other, links) + "=" + links.proxyAddress(name, other))));
