@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.cluster.LocalMembers;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.transport.Routes;
+import io.multiraft.node.Address;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** The servers of {@code ./lab cluster up} while they run. They can be crashed and restarted, and groups added. */
+public final class RunningCluster {
+    private final LocalCluster cluster;
+    private final LocalMembers members;
+    private final Implementations code;
+    private final ForegroundServers servers;
+    private final Routes routes;
+
+    /** Takes over {@code servers}, which run {@code code} and have been started. */
+    public RunningCluster(LocalCluster cluster, Implementations code, ForegroundServers servers, Routes routes) {
+        this.cluster = cluster;
+        this.members = new LocalMembers(cluster.folder());
+        this.code = code;
+        this.servers = servers;
+        this.routes = routes;
+    }
+
+    boolean isSharded() {
+        return cluster.isSharded();
+    }
+
+    /**
+     * The present servers of all groups.
+     *
+     * @param configServers none if the cluster is a single group
+     * @param buckets the number of buckets
+     */
+    record Layout(List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
+        boolean isSharded() {
+            return !configServers.isEmpty();
+        }
+
+        /** The servers of the group to which {@code server} belongs; none if it has been removed. */
+        List<Address> groupOf(Address server) {
+            return Stream.concat(Stream.of(configServers), groups.values().stream())
+                    .filter(group -> group.contains(server))
+                    .findFirst()
+                    .orElse(List.of());
+        }
+    }
+
+    /** Reads the layout anew, because {@code ./lab group} may have changed it. */
+    Layout layout() {
+        return new Layout(members.configServers(), members.groups(), cluster.buckets());
+    }
+
+    ForegroundServers servers() {
+        return servers;
+    }
+
+    Destination destination() {
+        SortedMap<Long, List<Address>> groups = members.groups();
+        return isSharded()
+                ? new Destination.Sharded(members.configServers())
+                : new Destination.SingleGroup(groups.get(groups.firstKey()));
+    }
+
+    synchronized void crash(Address server) {
+        servers.crash(server);
+    }
+
+    /**
+     * Starts {@code server} with its data, unless it runs.
+     *
+     * @throws CannotRunException if it does not start
+     */
+    synchronized void restart(Address server) {
+        if (servers.running(server).isEmpty()) {
+            cluster.restart(server, code, servers, routes);
+            requireRunning(server);
+        }
+    }
+
+    /**
+     * Starts the servers of a new group, which does not join yet. From now on, they belong to the cluster's folder.
+     *
+     * @param usedGid the highest gid that the configuration knows
+     * @return the gid of the group
+     * @throws CannotRunException if a server does not start
+     */
+    synchronized long addGroup(long usedGid) {
+        long gid = Math.max(usedGid, members.groups().lastKey()) + 1;
+        members.addGroup(gid);
+        servers.runRepeatedTask(); // starts the servers that are new in the cluster's file
+        members.groups().get(gid).forEach(this::requireRunning);
+        return gid;
+    }
+
+    private void requireRunning(Address server) {
+        if (servers.running(server).isEmpty()) {
+            throw new CannotRunException(
+                    servers.failureOf(server).orElseGet(() -> Text.format("clusterpage.not-started", server)));
+        }
+    }
+}
