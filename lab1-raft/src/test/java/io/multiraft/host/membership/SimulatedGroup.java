@@ -3,6 +3,7 @@ package io.multiraft.host.membership;
 
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
+import io.multiraft.raft.rpc.MemberList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +38,7 @@ final class SimulatedGroup {
             new PriorityQueue<>(Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::number));
     private long nowMillis;
     private long lastEvent;
+    private long lastMembersIndex;
 
     private record Event(long atMillis, long number, Runnable action) {}
 
@@ -55,13 +57,19 @@ final class SimulatedGroup {
         launch(server, addresses, false);
     }
 
+    /** Servers with higher numbers than the first ones join the running group. */
     void launch(int server, List<String> members, boolean firstStart) {
+        launch(server, members, firstStart, server > addresses.size());
+    }
+
+    void launch(int server, List<String> members, boolean firstStart, boolean joins) {
         if (running.containsKey(server)) {
             return;
         }
         Identity given = disks.getOrDefault(server, newDirectory()).toBuilder()
                 .setGroup("kv")
                 .setAddress(Integer.toString(server))
+                .setJoined(joins)
                 .clearMembers()
                 .addAllMembers(members)
                 .build();
@@ -89,6 +97,17 @@ final class SimulatedGroup {
                             .setMigrated(true)
                             .build());
         }
+    }
+
+    /** Tells the running server {@code leader} that its Raft has committed these members. */
+    void commit(int leader, List<Integer> voters, List<Integer> learners) {
+        MemberList committed = MemberList.newBuilder()
+                .setIndex(++lastMembersIndex)
+                .addAllVoters(voters.stream().map(String::valueOf).toList())
+                .addAllLearners(learners.stream().map(String::valueOf).toList())
+                .build();
+        Member member = running.get(leader).member;
+        member.update(Identities.withMembers(member.identity(), committed));
     }
 
     void stop(int... servers) {

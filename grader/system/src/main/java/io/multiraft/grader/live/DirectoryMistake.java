@@ -90,7 +90,8 @@ record DirectoryMistake(LiveFault fault, Deployment deployment, RunFolder folder
             stored.getPeersMap()
                     .keySet()
                     .forEach(peer -> identity.putPeers(
-                            peer, KnownDirectory.newBuilder().setId(FOREIGN + peer).build()));
+                            peer,
+                            KnownDirectory.newBuilder().setId(FOREIGN + peer).build()));
             IdentityRecord.write(foreign, identity.build());
         } catch (DataDirectoryException e) {
             throw new NotReadyException("The run cannot continue: " + e.getMessage() + ".");

@@ -30,8 +30,10 @@ final class GroupChange implements AutoCloseable {
     private final EventLog eventLog;
     private final ProcessGroup group;
     private final String target;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(
-            new ThreadFactoryBuilder().setNameFormat("group change").setDaemon(true).build());
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
+            .setNameFormat("group change")
+            .setDaemon(true)
+            .build());
     private Future<?> result = CompletableFuture.completedFuture(null);
 
     /** Prepares the change; {@code target} becomes the leader, or is replaced. All servers must be running. */

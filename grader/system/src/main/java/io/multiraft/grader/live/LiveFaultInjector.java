@@ -92,7 +92,8 @@ final class LiveFaultInjector {
             return new DirectoryMistake(first, deployment, folder, eventLog).run();
         }
         return first.kind().isGroupChange()
-                ? runGroupChange(first, episode.faults().subList(1, episode.faults().size()))
+                ? runGroupChange(
+                        first, episode.faults().subList(1, episode.faults().size()))
                 : runOverlapping(episode.faults());
     }
 
@@ -113,7 +114,8 @@ final class LiveFaultInjector {
             if (e.reason() != GroupChangeException.Reason.NOT_IMPLEMENTED) {
                 throw new Violation(
                         Property.LIVENESS,
-                        "./lab group " + fault.kind().label() + " has failed for server " + target + ": " + e.getMessage());
+                        "./lab group " + fault.kind().label() + " has failed for server " + target + ": "
+                                + e.getMessage());
             }
             unimplemented.add(fault.kind());
             eventLog.append("this Raft lacks the optional step " + (fault.kind() == Kind.TRANSFER ? "1F" : "1G")

@@ -66,7 +66,8 @@ final class LiveSystem implements AutoCloseable {
         if (isSharded) {
             List<Address> configServers = deployment.addresses(firstServers(groups.get(CONFIG)));
             SortedMap<Long, List<Address>> addresses = new TreeMap<>();
-            gids().forEach(gid -> addresses.put(gid, deployment.addresses(firstServers(groups.get(Long.toString(gid))))));
+            gids().forEach(gid ->
+                    addresses.put(gid, deployment.addresses(firstServers(groups.get(Long.toString(gid))))));
             destination = new Destination.Sharded(configServers);
             reconfigurer = Optional.of(new Reconfigurer(configServers, addresses, setup.seed(), eventLog, recorder));
         } else {
@@ -94,7 +95,8 @@ final class LiveSystem implements AutoCloseable {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         if (isSharded) {
             groups.put(CONFIG, serverNames("c", schedule.replacementsIn(0)));
-            gids().forEach(gid -> groups.put(Long.toString(gid), serverNames(gid + "-", schedule.replacementsIn((int) gid))));
+            gids().forEach(gid ->
+                    groups.put(Long.toString(gid), serverNames(gid + "-", schedule.replacementsIn((int) gid))));
         } else {
             groups.put(KV, serverNames("", schedule.replacementsIn(0)));
         }

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.server;
+
+import io.grpc.MethodDescriptor;
+import io.multiraft.host.rpc.GroupServiceGrpc;
+import io.multiraft.host.rpc.GroupView;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.TraceEvent;
+import io.multiraft.storage.Storage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** A context in virtual time, in which a test says what each server replies to {@code Describe}. */
+final class ScriptedContext implements NodeContext {
+    /** The servers that reply. */
+    final Map<String, GroupView> views = new HashMap<>();
+
+    /** The receivers of {@code Describe}, in order. */
+    final List<String> asked = new ArrayList<>();
+
+    /** The receivers of all other calls, in order. */
+    final List<String> called = new ArrayList<>();
+
+    private record Timer(long dueMicros, Runnable task) {}
+
+    private final Map<String, Timer> timers = new TreeMap<>();
+    private long nowMicros;
+
+    void run(Duration duration) {
+        long endMicros = nowMicros + duration.toNanos() / 1_000;
+        while (true) {
+            Optional<String> next = timers.keySet().stream()
+                    .filter(name -> timers.get(name).dueMicros() <= endMicros)
+                    .min(Comparator.comparingLong(name -> timers.get(name).dueMicros()));
+            if (next.isEmpty()) {
+                nowMicros = endMicros;
+                return;
+            }
+            Timer timer = timers.remove(next.get());
+            nowMicros = timer.dueMicros();
+            timer.task().run();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the reply to Describe is a GroupView
+    public <Q, R> void call(
+            Address peer, MethodDescriptor<Q, R> rpc, Q request, CallOptions options, Consumer<R> onReply) {
+        if (!rpc.equals(GroupServiceGrpc.getDescribeMethod())) {
+            called.add(peer.text());
+            return;
+        }
+        asked.add(peer.text());
+        GroupView view = views.get(peer.text());
+        if (view != null) {
+            setTimer("reply " + asked.size(), Duration.ofMillis(1), () -> onReply.accept((R) view));
+        }
+    }
+
+    @Override
+    public void setTimer(String name, Duration delay, Runnable task) {
+        timers.put(name, new Timer(nowMicros + delay.toNanos() / 1_000, task));
+    }
+
+    @Override
+    public void cancelTimer(String name) {
+        timers.remove(name);
+    }
+
+    @Override
+    public long nowMicros() {
+        return nowMicros;
+    }
+
+    @Override
+    public Address self() {
+        return new Address("self");
+    }
+
+    @Override
+    public RandomGenerator random() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Storage storage() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void trace(TraceEvent event) {
+        throw new UnsupportedOperationException();
+    }
+}
