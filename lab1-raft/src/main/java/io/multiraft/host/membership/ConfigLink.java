@@ -39,7 +39,8 @@ public final class ConfigLink {
         return gid;
     }
 
-    List<Address> servers() {
+    /** The config servers that the server was told about. */
+    public List<Address> servers() {
         return servers;
     }
 

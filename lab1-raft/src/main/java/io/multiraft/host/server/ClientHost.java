@@ -62,7 +62,7 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
     }
 
     private void startClients(NodeContext context, Services services) {
-        GroupRouter router = new GroupRouter(context, group -> {});
+        GroupRouter router = new GroupRouter(context, List.of(), group -> {});
         for (int i = 0; i < clients.size(); i++) {
             clients.get(i).start(new ScopedNodeContext(router, "client-" + i), services);
         }

@@ -3,6 +3,7 @@ package io.multiraft.host.server;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.multiraft.host.membership.ConfigLink;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.rpc.ChangeMembersRequest;
 import io.multiraft.host.rpc.GroupChangeReply;
@@ -57,7 +58,8 @@ final class GroupMemberNode implements Node {
     @Override
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
-        router = new GroupRouter(context, membership::recordConfigServers);
+        List<Address> configServers = definition.configLink().map(ConfigLink::servers).orElse(List.of());
+        router = new GroupRouter(context, configServers, membership::recordConfigServers);
         membership.configServers().ifPresent(router::learn);
         definition.node().start(new SilentAfterRemoval(router), services);
         if (latestMembers().isEmpty()) {

@@ -44,6 +44,7 @@ final class GroupRouter extends ForwardingNodeContext {
 
     private static final CallOptions CALL_OPTIONS = CallOptions.DEFAULT.withDeadline(Duration.ofSeconds(2));
 
+    private final List<Address> configServers;
     private final Consumer<KnownGroup> onChange;
 
     /** The group of each address that the node has called, or that is known to be or to have been a member. */
@@ -93,9 +94,15 @@ final class GroupRouter extends ForwardingNodeContext {
         }
     }
 
-    /** Creates a router; {@code onChange} is called whenever it learns later members of a group. */
-    GroupRouter(NodeContext context, Consumer<KnownGroup> onChange) {
+    /**
+     * Creates a router.
+     *
+     * @param configServers are asked even if the node does not call them, as a group that waits for a bucket need not
+     * @param onChange is called whenever the router learns later members of a group
+     */
+    GroupRouter(NodeContext context, List<Address> configServers, Consumer<KnownGroup> onChange) {
         super(context);
+        this.configServers = configServers;
         this.onChange = onChange;
     }
 
@@ -104,13 +111,18 @@ final class GroupRouter extends ForwardingNodeContext {
             Address peer, MethodDescriptor<Q, R> rpc, Q request, CallOptions options, Consumer<R> onReply) {
         Address receiver = peer;
         if (!RaftServiceGrpc.SERVICE_NAME.equals(rpc.getServiceName())) {
-            Group group = groups.computeIfAbsent(peer, Group::at);
-            group.inUseUntilMicros = nowMicros() + micros(IDLE_INTERVAL);
-            watch(group);
-            askIfDue(group);
-            receiver = group.receiverInsteadOf(peer);
+            configServers.forEach(this::use);
+            receiver = use(peer).receiverInsteadOf(peer);
         }
         super.call(receiver, rpc, request, options, onReply);
+    }
+
+    private Group use(Address address) {
+        Group group = groups.computeIfAbsent(address, Group::at);
+        group.inUseUntilMicros = nowMicros() + micros(IDLE_INTERVAL);
+        watch(group);
+        askIfDue(group);
+        return group;
     }
 
     private void watch(Group group) {

@@ -20,7 +20,7 @@ class GroupRouterTest {
     private static final Duration MOMENT = Duration.ofMillis(250);
 
     private final ScriptedContext context = new ScriptedContext();
-    private final GroupRouter router = new GroupRouter(context, group -> {});
+    private GroupRouter router = new GroupRouter(context, List.of(), group -> {});
 
     /** Each letter is the address of a server. */
     private static KnownGroup group(String directory, long index, String voters, String former) {
@@ -98,6 +98,13 @@ class GroupRouterTest {
         context.asked.clear();
         context.run(Duration.ofMinutes(1));
         assertThat(context.asked).as("servers that an idle client asks").containsOnly("s");
+    }
+
+    @Test
+    void aServerAsksItsConfigServersEvenIfItsNodeOnlyCallsAnotherGroup() {
+        router = new GroupRouter(context, List.of(new Address("s")), group -> {});
+        reply("s", view(group("config", 0, "s", ""), 1, "s").putOtherGroups("shard 1", group("x", 9, "b", "a")));
+        assertThat(List.of(receiverOfCallTo("a"), receiverOfCallTo("a"))).containsExactly("a", "b");
     }
 
     @Test
