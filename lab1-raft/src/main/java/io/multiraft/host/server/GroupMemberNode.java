@@ -58,7 +58,8 @@ final class GroupMemberNode implements Node {
     @Override
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
-        List<Address> configServers = definition.configLink().map(ConfigLink::servers).orElse(List.of());
+        List<Address> configServers =
+                definition.configLink().map(ConfigLink::servers).orElse(List.of());
         router = new GroupRouter(context, configServers, membership::recordConfigServers);
         membership.configServers().ifPresent(router::learn);
         definition.node().start(new SilentAfterRemoval(router), services);
