@@ -10,6 +10,7 @@ import io.multiraft.grader.cluster.RaftOnlyClient;
 import io.multiraft.grader.cluster.cli.ConfigTable;
 import io.multiraft.grader.clusterpage.ClusterPage;
 import io.multiraft.grader.clusterpage.RunningCluster;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -144,11 +145,13 @@ final class ClusterUpCommand extends Subcommand {
     private Implementations loadServers(LocalCluster cluster) {
         return raftOnly
                 ? new Implementations(new LayerCompiler(LabHome.path()).compile(layers.choice(), List.of(Layer.RAFT)))
-                : layers.loadRunnable(cluster.layers(), this::printNotice);
+                : layers.loadRunnable(LabStep::isOptional, cluster.layers(), this::printNotice);
     }
 
     private Implementations loadClient(List<Layer> clientLayers) {
-        return raftOnly ? RaftOnlyClient.implementations() : layers.loadRunnable(clientLayers, notice -> {});
+        return raftOnly
+                ? RaftOnlyClient.implementations()
+                : layers.loadRunnable(LabStep::isOptional, clientLayers, notice -> {});
     }
 
     private static OptionalInt optional(Integer number) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -52,7 +53,7 @@ final class LiveRunner extends CommandOutput {
         List<Layer> layers = isSharded
                 ? List.of(Layer.RAFT, Layer.KV, Layer.CONFIG, Layer.SHARD, Layer.SHARD_CLIENT)
                 : List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT);
-        ImplementationChoice choice = layerOptions.runnableChoice(layers, this::printNotice);
+        ImplementationChoice choice = layerOptions.runnableChoice(LabStep::isOptional, layers, this::printNotice);
         LiveSetup setup = new LiveSetup(
                 LabHome.path().resolve(".lab/live"),
                 seed,

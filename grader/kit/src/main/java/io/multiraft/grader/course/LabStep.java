@@ -59,6 +59,11 @@ public record LabStep(
                         REQUIRED.get(REQUIRED.size() - 1).name)));
     }
 
+    /** Whether there is an optional step with this name. */
+    public static boolean isOptional(String name) {
+        return find(name).filter(LabStep::optional).isPresent();
+    }
+
     /** Whether this is the warm-up: an optional step that comes before all required ones. */
     public boolean isWarmUp() {
         return ALL.indexOf(this) < ALL.indexOf(REQUIRED.get(0));

@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.collect.Sets;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.MessageLite;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -113,16 +115,19 @@ public final class LayerCompiler {
      * {@link io.multiraft.node.TodoException}. Layers that the user has chosen individually are never replaced. In a
      * repository without the reference, the choice remains unchanged.
      *
+     * @param isOptional whether a step may stay unwritten
      * @param onNotice receives a line for each lab in which the reference replaces the chosen implementation
      */
     public ImplementationChoice replaceUnfinishedLayers(
-            ImplementationChoice choice, List<Layer> layers, Consumer<String> onNotice) {
+            ImplementationChoice choice, Predicate<String> isOptional, List<Layer> layers, Consumer<String> onNotice) {
         ImplementationChoice completed = choice;
         Set<String> notices = new LinkedHashSet<>();
         for (Layer layer : layers) {
             Set<String> unfinished = choice.overrides().containsKey(layer)
                     ? Set.of()
-                    : SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer));
+                    : Sets.filter(
+                            SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer)),
+                            step -> !isOptional.test(step));
             if (!unfinished.isEmpty() && hasReference(layer)) {
                 completed = completed.with(layer, REFERENCE);
                 notices.add(Text.format("load.running-reference", layer.lab(), Text.list(unfinished)));

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -53,16 +54,19 @@ public abstract class LayerOptions {
 
     /**
      * The implementations to run outside of the simulation. Without {@code --impl}, the reference replaces layers that
-     * are not finished. {@code onNotice} receives one line for each lab with a replaced layer.
+     * are not finished, apart from optional steps. {@code onNotice} receives one line for each lab with a replaced layer.
      */
-    public final ImplementationChoice runnableChoice(List<Layer> layers, Consumer<String> onNotice) {
+    public final ImplementationChoice runnableChoice(
+            Predicate<String> isOptional, List<Layer> layers, Consumer<String> onNotice) {
         return implementation == null
-                ? new LayerCompiler(LabHome.path()).replaceUnfinishedLayers(choice(), layers, onNotice)
+                ? new LayerCompiler(LabHome.path()).replaceUnfinishedLayers(choice(), isOptional, layers, onNotice)
                 : choice();
     }
 
     /** Compiles and loads the {@link #runnableChoice}. */
-    public final Implementations loadRunnable(List<Layer> layers, Consumer<String> onNotice) {
-        return new Implementations(new LayerCompiler(LabHome.path()).compile(runnableChoice(layers, onNotice), layers));
+    public final Implementations loadRunnable(
+            Predicate<String> isOptional, List<Layer> layers, Consumer<String> onNotice) {
+        return new Implementations(
+                new LayerCompiler(LabHome.path()).compile(runnableChoice(isOptional, layers, onNotice), layers));
     }
 }

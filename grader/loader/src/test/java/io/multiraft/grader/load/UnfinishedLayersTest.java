@@ -35,7 +35,8 @@ class UnfinishedLayersTest {
 
     private ImplementationChoice replaceUnfinishedLayers(ImplementationChoice choice) {
         return new LayerCompiler(home)
-                .replaceUnfinishedLayers(choice, List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT), notices::add);
+                .replaceUnfinishedLayers(
+                        choice, "1E"::equals, List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT), notices::add);
     }
 
     @Test
@@ -45,6 +46,14 @@ class UnfinishedLayersTest {
         assertThat(completed.of(Layer.RAFT)).isEqualTo("reference");
         assertThat(completed.of(Layer.KV)).isEqualTo("mine");
         assertThat(notices).singleElement().asString().startsWith("lab1: ").contains("1A, 1C");
+    }
+
+    @Test
+    void aLayerThatLacksOnlyAnOptionalStepIsKept() throws IOException {
+        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+        write("lab1-raft/src/main/java/io/multiraft/lab1/A.java", "throw new TodoException(\"1E\", \"x\");");
+        assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("mine");
+        assertThat(notices).isEmpty();
     }
 
     @Test

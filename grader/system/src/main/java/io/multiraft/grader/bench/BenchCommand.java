@@ -5,6 +5,7 @@ import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.TemporaryCluster;
 import io.multiraft.grader.cluster.cli.DestinationOptions;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.Implementations;
@@ -110,7 +111,7 @@ public final class BenchCommand extends Subcommand {
 
     private int measureRunningCluster() {
         Destination target = destinationOptions.destination();
-        Implementations code = layers.loadRunnable(target.layers(), notice -> {});
+        Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
         if (moves == 0) {
             return run(target, code, /* buckets= */ 0, () -> NO_MOVES);
         }

@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.cluster.TemporaryCluster;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
@@ -45,7 +46,7 @@ record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements 
     /** Starts the servers of lab 2 in {@code cluster}, and then the clients. */
     static LabClients start(TemporaryCluster cluster, LayerOptions layers, int count, Duration timeout) {
         String peers = String.join(",", TemporaryCluster.freeAddresses(1).get(0));
-        ImplementationChoice choice = layers.runnableChoice(ProcessLayers.KV_SERVER, notice -> {});
+        ImplementationChoice choice = layers.runnableChoice(LabStep::isOptional, ProcessLayers.KV_SERVER, notice -> {});
         cluster.start((index, data) -> List.of(
                 LabHome.path().resolve("lab").toString(),
                 "server",
@@ -59,7 +60,7 @@ record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements 
         List<Address> servers = Addresses.parse("--peers", peers);
         cluster.awaitLeader(() -> Optional.ofNullable(StatusQuery.query(servers).leader()));
         Destination target = new Destination.SingleGroup(servers);
-        return open(target, layers.loadRunnable(target.layers(), notice -> {}), count, timeout);
+        return open(target, layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}), count, timeout);
     }
 
     @Override

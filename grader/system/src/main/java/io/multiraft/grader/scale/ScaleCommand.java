@@ -3,6 +3,7 @@ package io.multiraft.grader.scale;
 
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -56,7 +57,7 @@ public final class ScaleCommand extends Subcommand {
         }
         Settings settings = options.settings();
         Set<Experiment> chosen = options.experiments();
-        ImplementationChoice choice = layers.runnableChoice(LAYERS, this::printNotice);
+        ImplementationChoice choice = layers.runnableChoice(LabStep::isOptional, LAYERS, this::printNotice);
         requireWritable("--out", folder.resolve("scale.html"));
         if (json != null && !json.isEmpty()) {
             requireWritable("--json", Path.of(json));

@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster.cli;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.CommandOutput;
@@ -47,7 +48,8 @@ final class KvCommandRunner extends CommandOutput {
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
         ByteString keyBytes = ByteString.copyFromUtf8(key);
         try (BlockingKvClient client = BlockingKvClient.open(
-                target.createClient(layers.loadRunnable(target.layers(), notice -> {}), options), timeout)) {
+                target.createClient(layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}), options),
+                timeout)) {
             KvResult result = WaitingNotice.execute(
                     () -> client.execute(operation, keyBytes, value),
                     timeoutSeconds,

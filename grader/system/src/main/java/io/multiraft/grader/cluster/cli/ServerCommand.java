@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster.cli;
 import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.ShardLayerOptions;
@@ -23,7 +24,7 @@ public final class ServerCommand {
     @Command(name = "kv", mixinStandardHelpOptions = true, sortOptions = false)
     int kv(@Mixin ServerRunner server, @Mixin AllLayerOptions layers) {
         GroupPosition position = server.position();
-        Implementations code = layers.loadRunnable(ProcessLayers.KV_SERVER, server::printNotice);
+        Implementations code = layers.loadRunnable(LabStep::isOptional, ProcessLayers.KV_SERVER, server::printNotice);
         return server.runWithPeersOnly(
                 ProcessLayers.kvServer(code).define(position, server.serviceOptions(), KvLimits.DEFAULT));
     }
@@ -38,7 +39,8 @@ public final class ServerCommand {
             throw new IllegalArgumentException(
                     Text.format("usage.out-of-range", "--buckets", 1, Config.MAX_BUCKETS, buckets));
         }
-        Implementations code = layers.loadRunnable(ProcessLayers.CONFIG_SERVER, server::printNotice);
+        Implementations code =
+                layers.loadRunnable(LabStep::isOptional, ProcessLayers.CONFIG_SERVER, server::printNotice);
         return server.runWithPeersOnly(
                 ProcessLayers.configServer(code).define(position, server.serviceOptions(), buckets));
     }
@@ -54,7 +56,8 @@ public final class ServerCommand {
         }
         GroupPosition position = server.position();
         List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
-        Implementations code = layers.loadRunnable(ProcessLayers.SHARD_SERVER, server::printNotice);
+        Implementations code =
+                layers.loadRunnable(LabStep::isOptional, ProcessLayers.SHARD_SERVER, server::printNotice);
         ShardOptions options = ShardOptions.DEFAULT.withService(server.serviceOptions());
         return server.run(ProcessLayers.shardServer(code).define(gid, position, configServers, options));
     }
