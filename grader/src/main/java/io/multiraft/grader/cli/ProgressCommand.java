@@ -29,7 +29,7 @@ final class ProgressCommand extends Subcommand {
         if (json) {
             // scripts may rely on the positions of the steps
             printLine(Json.toIndentedText(steps.stream()
-                    .filter(step -> !LabStep.named(step.step()).isWarmUp())
+                    .filter(step -> !LabStep.named(step.step()).optional())
                     .toList()));
         } else {
             String current = progress.currentStep(catalogue.all())
