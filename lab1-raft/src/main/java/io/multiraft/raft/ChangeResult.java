@@ -15,6 +15,6 @@ public enum ChangeResult {
     /** The leader must finish something else first. The caller may try again. */
     BUSY,
 
-    /** The learner is too far behind to become a voter. The caller may try again. */
+    /** The learner lags too much to become a voter. The caller may try again. */
     NOT_CAUGHT_UP
 }

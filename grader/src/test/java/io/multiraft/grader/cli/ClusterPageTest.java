@@ -293,7 +293,7 @@ class ClusterPageTest {
 
     private static void awaitTrue(String expression) throws Exception {
         while (!browser.evaluate("Boolean(" + expression + ")").asBoolean()) {
-            Thread.sleep(50);
+            Thread.sleep(50); // polls a real browser; the length of the pause decides nothing
         }
     }
 

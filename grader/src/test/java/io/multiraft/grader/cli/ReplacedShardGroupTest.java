@@ -153,7 +153,7 @@ class ReplacedShardGroupTest {
         acknowledgedWrites.drainPermits();
         chunks.release(3);
         while (chunks.availablePermits() > 0) {
-            Thread.sleep(20); // real servers
+            Thread.sleep(20); // polls real servers; the length of the pause decides nothing
         }
         acknowledgedWrites.acquire(30);
     }

@@ -46,31 +46,7 @@ public record ServerDefinition(
         peers = Set.copyOf(peers);
     }
 
-    /** Defines a server whose Raft the host cannot reach. */
-    public ServerDefinition(
-            NodeIdentity identity,
-            Address address,
-            Set<Address> peers,
-            List<ServiceDescriptor> services,
-            Node node,
-            Supplier<RaftStatus> status,
-            Optional<ConfigLink> configLink,
-            boolean firstStart,
-            long diskBytesPerSecond) {
-        this(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                configLink,
-                firstStart,
-                diskBytesPerSecond,
-                Optional.empty());
-    }
-
-    /** Defines a server whose disk has no limit. */
+    /** Defines a server whose disk has no limit, and whose Raft the host cannot reach. */
     public ServerDefinition(
             NodeIdentity identity,
             Address address,
@@ -80,7 +56,7 @@ public record ServerDefinition(
             Supplier<RaftStatus> status,
             Optional<ConfigLink> configLink,
             boolean firstStart) {
-        this(identity, address, peers, services, node, status, configLink, firstStart, 0);
+        this(identity, address, peers, services, node, status, configLink, firstStart, 0, Optional.empty());
     }
 
     /** Defines a server that has no config servers. */

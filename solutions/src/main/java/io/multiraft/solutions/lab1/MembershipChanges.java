@@ -132,7 +132,7 @@ final class MembershipChanges {
             return ChangeResult.BUSY;
         }
         // An earlier leader may have begun a change that this log lacks. Only a committed entry of this term makes
-        // sure that this change never returns (the author's correction of §4.1, July 2015).
+        // sure that the earlier change is never committed (the author's correction of §4.1, July 2015).
         if (log.lastTerm() < term) {
             node.appendAsLeader(leader, LogEntry.newBuilder());
             return ChangeResult.BUSY;
@@ -201,7 +201,7 @@ final class MembershipChanges {
         leader.setMembers(servers, history.latest().voters(), node.log().lastIndex());
     }
 
-    /** Under load, a learner is always a little behind. So it gets a moment to reach what is committed now. */
+    /** Under load, a learner always lags a little. So it gets an election timeout to reach the current commitIndex. */
     private boolean hasCaughtUp(Progress learner) {
         long now = context.nowMicros();
         if (catchUpRound.isEmpty() || catchUpRound.get().endMicros() < now) {

@@ -22,7 +22,7 @@ class SlowedContext extends ForwardingNodeContext {
     private final Conditions conditions;
     private long realMicros;
 
-    /** How far this clock is behind the real one, at {@link #realMicros}. */
+    /** The real time minus the time of this clock, at {@link #realMicros}. */
     private double lagMicros;
 
     SlowedContext(NodeContext real, Conditions conditions) {

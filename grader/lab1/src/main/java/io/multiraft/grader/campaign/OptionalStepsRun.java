@@ -109,7 +109,7 @@ public final class OptionalStepsRun extends ReplicatedRun {
     @Override
     void startOtherWorkload() {
         repeat(RaftRun.PROPOSAL_INTERVAL, server -> propose(server, false));
-        repeat(TRANSFER_INTERVAL, server -> harness.transfer(server, randomServer(), result -> {}));
+        repeat(TRANSFER_INTERVAL, server -> harness.transfer(server, randomServer()));
         repeat(CHANGE_INTERVAL, this::changeMembers);
     }
 
@@ -150,7 +150,7 @@ public final class OptionalStepsRun extends ReplicatedRun {
         });
     }
 
-    /** Moves a random server one stage on. Removals are rarer, so that the group does not stay small. */
+    /** Adds a random server if it is no member; otherwise promotes it or, less often, removes it. */
     private void changeMembers(Address server) {
         Address subject = randomServer();
         boolean removes = random.chancePermille(400);

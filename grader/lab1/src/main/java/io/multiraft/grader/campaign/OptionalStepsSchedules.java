@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Generates random schedules for an optional step of lab 1: those of step 1D, with more partial partitions, with faults
- * that wait for the step's messages, and with the workload of {@link OptionalStepsRun}.
+ * Generates random schedules for an optional step of lab 1: those of step 1D, with more partial partitions, with delays
+ * of the step's messages, with faults just after a change of the members, and with the workload of {@link OptionalStepsRun}.
  */
 public enum OptionalStepsSchedules {
     /** 1E: all servers use pre-vote and check-quorum. */

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * Raft, and learns which members each leader counts on.
  */
 public final class OptionalStepsHarness {
-    /** Is told about a server during its event, so it must only take notes. */
+    /** Is called during an event of the server, so it must only record, and never throw a violation. */
     public interface Listener {
         /** The server's role or term has changed. */
         void onRoleChange(Address server, Raft raft);
@@ -82,14 +82,9 @@ public final class OptionalStepsHarness {
         simulation.submit(server, TASK, key, ignored -> {});
     }
 
-    /** Asks {@code server} to transfer its leadership. {@code onResult} runs in the server's event. */
-    public void transfer(Address server, Address target, Consumer<ChangeResult> onResult) {
-        call(server, "transferLeadership(" + target + ")", raft -> onResult.accept(raft.transferLeadership(target)));
-    }
-
-    /** Asks {@code server} to change the members. {@code onResult} runs in the server's event. */
-    public void change(Address server, MemberChange change, Consumer<ChangeResult> onResult) {
-        call(server, nameOf(change), raft -> onResult.accept(change(server, raft, change)));
+    /** Asks {@code server} to transfer its leadership, and ignores the result. */
+    public void transfer(Address server, Address target) {
+        call(server, nameOfTransfer(target), raft -> raft.transferLeadership(target));
     }
 
     /** Changes the members during a {@link #call}. */
@@ -99,6 +94,11 @@ public final class OptionalStepsHarness {
             listeners.forEach(each -> each.onMembersChange(server, raft));
         }
         return result;
+    }
+
+    /** The call for a transfer to {@code target}, as the trace shows it. */
+    public static String nameOfTransfer(Address target) {
+        return "transferLeadership(" + target + ")";
     }
 
     /** The call for {@code change}, as the trace shows it. */
@@ -114,9 +114,10 @@ public final class OptionalStepsHarness {
      */
     public void requireWritten(String step, Address server) {
         if (step.equals("1G")) {
-            change(server, new MemberChange(MemberChange.Kind.PROMOTE, server), result -> {});
+            MemberChange invalid = new MemberChange(MemberChange.Kind.PROMOTE, server);
+            call(server, nameOf(invalid), raft -> change(server, raft, invalid));
         } else if (step.equals("1F")) {
-            transfer(server, server, result -> {});
+            transfer(server, server);
         }
         RequestVoteRequest stale =
                 RequestVoteRequest.newBuilder().setCandidate(server.text()).build();

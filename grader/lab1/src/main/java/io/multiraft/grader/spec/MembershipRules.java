@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /** The rules of step 1G for the server n1. The oracles check that it counts majorities among the right voters. */
 final class MembershipRules implements Observer {
     /** After this time, a leader must have stopped serving a server whose removal is committed. */
-    private static final long FAREWELL_MICROS = 1_000_000;
+    private static final long REMOVAL_GRACE_MICROS = 1_000_000;
 
     private final ScriptedServer n1;
 
@@ -175,8 +175,7 @@ final class MembershipRules implements Observer {
         long due = commitIndexBefore(n1.maxTimeout + SLACK);
         if (change.kind() == MemberChange.Kind.PROMOTE && confirmed < due) {
             objections.put(
-                    ChangeResult.NOT_CAUGHT_UP,
-                    Text.of("raft-optional.learner-behind", change.server(), confirmed, due));
+                    ChangeResult.NOT_CAUGHT_UP, Text.of("raft-optional.learner-lags", change.server(), confirmed, due));
         }
         return objections;
     }
@@ -286,7 +285,7 @@ final class MembershipRules implements Observer {
     private void checkReceiver(Address follower) {
         sentAt.put(follower, n1.now());
         require(
-                n1.members().all().contains(follower) || !isSettledFor(FAREWELL_MICROS),
+                n1.members().all().contains(follower) || !isSettledFor(REMOVAL_GRACE_MICROS),
                 Property.RPC_BUDGET,
                 () -> Text.of("raft-optional.removed-server-served", follower));
     }
@@ -358,7 +357,7 @@ final class MembershipRules implements Observer {
                 .count();
         require(
                 openSnapshots <= mayNeedOne
-                        || micros < FAREWELL_MICROS + n1.maxTimeout
+                        || micros < REMOVAL_GRACE_MICROS + n1.maxTimeout
                         || !isSettledFor(micros - n1.heartbeat),
                 Property.SIZE_BUDGET,
                 () -> Text.of("raft-optional.snapshot-stays-open", openSnapshots, mayNeedOne));

@@ -179,7 +179,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             n1.addNoOpsUpTo(status.lastIndex());
             committedIndex = Math.max(committedIndex, Math.max(status.commitIndex(), monitor.committedIndex()));
             peers.handleRequests();
-            n1.resignation.ifPresent(this::checkResignation);
+            n1.stepDown.ifPresent(this::checkStepDown);
             membership.checkDeadlines();
             preVote.checkDeadlines(membership.mustCampaign());
             transfer.checkDeadlines(peers::replies);
@@ -204,17 +204,17 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
 
     // ---- rules that concern several steps ---------------------------------------------------------------------------
 
-    private void checkResignation(RaftStatus status) {
-        n1.resignation = Optional.empty();
+    private void checkStepDown(RaftStatus status) {
+        n1.stepDown = Optional.empty();
         long removal = n1.members().index();
-        if (preVote.mayResign() || transfer.hasHandedOver() || (!n1.isVoter() && removal <= status.commitIndex())) {
+        if (preVote.mayStepDown() || transfer.hasHandedOver() || (!n1.isVoter() && removal <= status.commitIndex())) {
             return;
         }
         require(
                 false,
                 () -> n1.isVoter()
-                        ? Text.of("raft-optional.resigns-with-quorum", status.term(), n1.minTimeout / 1_000)
-                        : Text.of("raft-optional.resigns-before-commit", removal, status.commitIndex()));
+                        ? Text.of("raft-optional.steps-down-with-quorum", status.term(), n1.minTimeout / 1_000)
+                        : Text.of("raft-optional.steps-down-before-commit", removal, status.commitIndex()));
     }
 
     @Override
@@ -457,7 +457,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
                 hasCampaigned || isStale || !n1.isVoter(),
                 () -> Text.of("raft-optional.timeout-now-ignored", sender, term));
         if (!hasCampaigned && !isStale) {
-            transfer.recordTimeoutNow(-1);
+            transfer.forgetTimeoutNow();
         }
     }
 
@@ -479,7 +479,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     private void serve(ScriptStep next) {
         if (next instanceof ScriptStep.Transfer request) {
             Address target = RaftHarness.address(request.target());
-            callServer("transferLeadership(" + target + ")", raft -> transfer.transfer(raft, target));
+            callServer(OptionalStepsHarness.nameOfTransfer(target), raft -> transfer.transfer(raft, target));
         } else if (next instanceof ScriptStep.Change request) {
             MemberChange change = request.change();
             callServer(

@@ -101,7 +101,7 @@ final class PreVoteRules implements Observer {
         boolean isUpToDate = request.getLastLogIndex() >= before.lastIndex();
         long quietSince = Math.max(Math.max(leaderAnsweredAt, n1.bootedAt), Math.max(n1.roleChangedAt, votedAt));
         boolean hasNoLeader = before.role() != Role.LEADER && sentAt - quietSince > n1.maxTimeout;
-        boolean isStranger = !n1.isVoter() || !n1.members().voters().contains(new Address(candidate));
+        boolean involvesNonVoter = !n1.isVoter() || !n1.members().voters().contains(new Address(candidate));
         if (ballot == Script.Ballot.PRE_VOTE) {
             checkPreVoteReply(request, reply, before, isUpToDate);
             hasGrantedPreVote |= isGranted;
@@ -126,9 +126,9 @@ final class PreVoteRules implements Observer {
                 || (ballot == Script.Ballot.VOTE && term == before.term() && term > Math.max(usedTerm, n1.ledTerm));
         boolean mustGrant = isUpToDate && isFree && (hasNoLeader || ballot == Script.Ballot.VOTE_FOR_TRANSFER);
         require(isGranted || !mustGrant || n1.isSoleVoter(), () -> {
-            if (isStranger) {
+            if (involvesNonVoter) {
                 return Text.of(
-                        "raft-optional.stranger-rejected",
+                        "raft-optional.non-voter-rejected",
                         candidate,
                         term,
                         Text.list(n1.members().voters()));
@@ -306,7 +306,7 @@ final class PreVoteRules implements Observer {
     }
 
     /** Whether check-quorum can explain that n1 has just stepped down. */
-    boolean mayResign() {
+    boolean mayStepDown() {
         long period = n1.minTimeout - SLACK;
         return !hasHeardFromMajority(n1.members(), period)
                 || (n1.now() - n1.membersChangedAt <= n1.maxTimeout

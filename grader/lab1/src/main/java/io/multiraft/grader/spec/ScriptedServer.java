@@ -70,7 +70,7 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
     long membersChangedAt = NEVER;
 
     /** The status just after n1 has stepped down without a new term, until the rules have judged this. */
-    Optional<RaftStatus> resignation = Optional.empty();
+    Optional<RaftStatus> stepDown = Optional.empty();
 
     private final Simulation simulation;
     private final Members initial;
@@ -174,7 +174,7 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
         RaftStatus status = changed.status();
         addNoOpsUpTo(status.lastIndex());
         if (isLeader && status.role() != Role.LEADER && status.term() == ledTerm) {
-            resignation = Optional.of(status);
+            stepDown = Optional.of(status);
         }
         isLeader = status.role() == Role.LEADER;
         roleChangedAt = now();

@@ -70,6 +70,11 @@ final class TransferRules implements Observer {
         requestedTerm = term + 1;
     }
 
+    /** Records that n1, which is no voter, has ignored the latest TimeoutNow. */
+    void forgetTimeoutNow() {
+        requestedTerm = 0;
+    }
+
     /** Calls n1 in its event, and returns the check of the result. */
     Runnable transfer(Raft raft, Address target) {
         List<ChangeResult> allowed = allowedResults(target);

@@ -42,7 +42,7 @@ public final class OptionalStepsCluster extends RaftCluster {
     /** Asks {@code n<leader>} to hand over to {@code n<target>}, which must then lead within {@code timeout}. */
     public void transfer(int leader, int target, Duration timeout) {
         long term = termLedBy(leader);
-        harness.transfer(address(leader), address(target), result -> {});
+        harness.transfer(address(leader), address(target));
         require(
                 await(timeout, () -> termLedBy(target) > term),
                 Property.LIVENESS,

@@ -270,7 +270,7 @@ public final class ForegroundServers {
         return refused.isEmpty() || diskFull.isDone() ? ExitCode.FAILURE : ExitCode.CANNOT_START;
     }
 
-    /** A single server leaves a running group behind, which then need not wait for an election timeout. */
+    /** If this process has a single server, its group keeps running, and should not wait for an election timeout. */
     private void handOver() {
         if (servers.size() == 1 && isStarted) {
             servers.get(0)
