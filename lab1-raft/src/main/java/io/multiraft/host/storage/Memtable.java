@@ -7,6 +7,7 @@ import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,25 +22,33 @@ final class Memtable {
     private static final int OVERHEAD_BYTES = 128;
 
     /** {@code Optional.empty()} marks a deleted key. */
-    private final NavigableMap<PhysicalKey, Optional<ByteString>> entries = new TreeMap<>();
+    private NavigableMap<PhysicalKey, Optional<ByteString>> entries = new TreeMap<>();
 
     private final RangeSet<PhysicalKey> deletedRanges = TreeRangeSet.create();
-    private long memoryBytes;
+    private long entryBytes;
+    private long rangeBytes;
 
     /** Adds a put, or a delete if {@code value} is empty. */
     void set(PhysicalKey key, Optional<ByteString> value) {
         Optional<ByteString> replaced = entries.put(key, value);
-        memoryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced));
+        entryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced));
     }
 
     /** Deletes {@code range}, which must not be empty. Entries in it are dropped, so they never reach LevelDB. */
     void deleteRange(KeyRange range) {
-        range.subMapOf(entries).entrySet().removeIf(entry -> {
-            memoryBytes -= sizeOf(entry.getKey(), entry.getValue());
-            return true;
-        });
+        NavigableMap<PhysicalKey, Optional<ByteString>> deleted = range.subMapOf(entries);
+        if (deleted.size() > entries.size() / 2) {
+            // After a compaction of Raft's log, copying the rest is much faster than removing entries one by one.
+            NavigableMap<PhysicalKey, Optional<ByteString>> rest = new TreeMap<>(entries.headMap(range.first()));
+            rest.putAll(entries.tailMap(range.endExclusive()));
+            entries = rest;
+            entryBytes = sizeOf(rest);
+        } else {
+            entryBytes -= sizeOf(deleted);
+            deleted.clear();
+        }
         deletedRanges.add(Range.closedOpen(range.first(), range.endExclusive()));
-        memoryBytes += OVERHEAD_BYTES;
+        rangeBytes += OVERHEAD_BYTES;
     }
 
     /** Approximate number of bytes that an entry occupies on the heap. */
@@ -49,9 +58,15 @@ final class Memtable {
                 + value.orElse(ByteString.EMPTY).size();
     }
 
+    private static long sizeOf(Map<PhysicalKey, Optional<ByteString>> entries) {
+        return entries.entrySet().stream()
+                .mapToLong(entry -> sizeOf(entry.getKey(), entry.getValue()))
+                .sum();
+    }
+
     /** Approximate number of bytes that the changes occupy on the heap. */
     long memoryBytes() {
-        return memoryBytes;
+        return entryBytes + rangeBytes;
     }
 
     /** The value of {@code key}; read from {@code older} if this memtable does not change it. */
