@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The string literals of the code under test. Reports and pages quote its messages, and cannot translate them. */
@@ -33,7 +34,15 @@ record WordsOfCode(String literals) {
     /** The phrases with a clause that the code lacks. It often puts a message together from several literals. */
     List<String> without(List<String> phrases) {
         return phrases.stream()
-                .filter(phrase -> !Stream.of(phrase.split("[,;] ")).allMatch(literals::contains))
+                .filter(phrase -> !Stream.of(phrase.split("[,;] ")).allMatch(this::has))
                 .toList();
+    }
+
+    /** Whether the clause is in a literal, or begins in one and continues in another or with a one-letter value. */
+    private boolean has(String clause) {
+        return literals.contains(clause)
+                || IntStream.range(1, clause.length())
+                        .filter(i -> clause.charAt(i - 1) == ' ' && literals.contains(clause.substring(0, i) + '"'))
+                        .anyMatch(i -> i == clause.length() - 1 || literals.contains('"' + clause.substring(i)));
     }
 }
