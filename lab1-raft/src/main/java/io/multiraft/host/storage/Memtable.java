@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,11 @@ final class Memtable {
     /** Approximate size of the Java objects of an entry or range, without keys and values. */
     private static final int OVERHEAD_BYTES = 128;
 
-    /** {@code Optional.empty()} marks a deleted key. */
-    private NavigableMap<PhysicalKey, Optional<ByteString>> entries = new TreeMap<>();
+    /** Marks a deleted key, by its identity. */
+    private static final byte[] DELETED = new byte[0];
+
+    /** The values are bare arrays, because a collection's pause grows with the number of objects that it copies. */
+    private NavigableMap<PhysicalKey, byte[]> entries = new TreeMap<>();
 
     private final RangeSet<PhysicalKey> deletedRanges = TreeRangeSet.create();
     private long entryBytes;
@@ -30,16 +35,16 @@ final class Memtable {
 
     /** Adds a put, or a delete if {@code value} is empty. */
     void set(PhysicalKey key, Optional<ByteString> value) {
-        Optional<ByteString> replaced = entries.put(key, value);
-        entryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced));
+        byte[] replaced = entries.put(key, value.map(ByteString::toByteArray).orElse(DELETED));
+        entryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced.length));
     }
 
     /** Deletes {@code range}, which must not be empty. Entries in it are dropped, so they never reach LevelDB. */
     void deleteRange(KeyRange range) {
-        NavigableMap<PhysicalKey, Optional<ByteString>> deleted = range.subMapOf(entries);
+        NavigableMap<PhysicalKey, byte[]> deleted = range.subMapOf(entries);
         if (deleted.size() > entries.size() / 2) {
             // After a compaction of Raft's log, copying the rest is much faster than removing entries one by one.
-            NavigableMap<PhysicalKey, Optional<ByteString>> rest = new TreeMap<>(entries.headMap(range.first()));
+            NavigableMap<PhysicalKey, byte[]> rest = new TreeMap<>(entries.headMap(range.first()));
             rest.putAll(entries.tailMap(range.endExclusive()));
             entries = rest;
             entryBytes = sizeOf(rest);
@@ -53,14 +58,16 @@ final class Memtable {
 
     /** Approximate number of bytes that an entry occupies on the heap. */
     static int sizeOf(PhysicalKey key, Optional<ByteString> value) {
-        return OVERHEAD_BYTES
-                + key.bytes().length
-                + value.orElse(ByteString.EMPTY).size();
+        return sizeOf(key, value.orElse(ByteString.EMPTY).size());
     }
 
-    private static long sizeOf(Map<PhysicalKey, Optional<ByteString>> entries) {
+    private static int sizeOf(PhysicalKey key, int valueBytes) {
+        return OVERHEAD_BYTES + key.bytes().length + valueBytes;
+    }
+
+    private static long sizeOf(Map<PhysicalKey, byte[]> entries) {
         return entries.entrySet().stream()
-                .mapToLong(entry -> sizeOf(entry.getKey(), entry.getValue()))
+                .mapToLong(entry -> sizeOf(entry.getKey(), entry.getValue().length))
                 .sum();
     }
 
@@ -71,11 +78,15 @@ final class Memtable {
 
     /** The value of {@code key}; read from {@code older} if this memtable does not change it. */
     Optional<ByteString> get(PhysicalKey key, Function<PhysicalKey, Optional<ByteString>> older) {
-        Optional<ByteString> value = entries.get(key);
+        byte[] value = entries.get(key);
         if (value != null) {
-            return value;
+            return wrap(value);
         }
         return deletedRanges.contains(key) ? Optional.empty() : older.apply(key);
+    }
+
+    private static Optional<ByteString> wrap(byte[] value) {
+        return value == DELETED ? Optional.empty() : Optional.of(UnsafeByteOperations.unsafeWrap(value));
     }
 
     /** The end of the deleted range that contains {@code key}; empty if there is none. */
@@ -95,7 +106,7 @@ final class Memtable {
 
     /** The puts and the deletes of single keys; {@code Optional.empty()} marks a deleted key. */
     NavigableMap<PhysicalKey, Optional<ByteString>> entries() {
-        return Collections.unmodifiableNavigableMap(entries);
+        return Maps.transformValues(Collections.unmodifiableNavigableMap(entries), Memtable::wrap);
     }
 
     /** A copy for reading the keys in {@code range}. Later changes do not affect the copy. */
