@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -201,6 +203,8 @@ final class RaftJudge implements Observer {
             case "RequestVote" -> electionRules.checkSentVoteRequest(message.parse(RequestVoteRequest.parser()));
             case "AppendEntries" ->
                 leaderRules.checkSentAppendEntries(message.to().text(), message.parse(AppendEntriesRequest.parser()));
+            case "PreVote" ->
+                throw JudgedServer.violation(Property.PROTOCOL, Text.of("raft-optional.pre-vote-without-option"));
             default ->
                 snapshotRules.checkSentChunk(message.to().text(), message.parse(InstallSnapshotRequest.parser()));
         }

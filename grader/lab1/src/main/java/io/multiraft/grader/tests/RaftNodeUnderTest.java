@@ -107,6 +107,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                     recordElection(message.parse(RequestVoteRequest.parser()).getTerm(), message.sentMicros());
                 } else if (isRequestOfNode && message.methodName().equals("AppendEntries")) {
                     recordSentEntries(message.parse(AppendEntriesRequest.parser()));
+                } else if (isRequestOfNode && message.methodName().equals("PreVote")) {
+                    throw new Violation(Property.PROTOCOL, Text.of("raft-optional.pre-vote-without-option"));
                 } else if (message.isReply()
                         && message.methodName().equals("AppendEntries")
                         && message.parse(AppendEntriesReply.parser()).getSuccess()) {
