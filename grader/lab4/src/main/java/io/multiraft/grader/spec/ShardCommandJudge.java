@@ -10,6 +10,8 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
@@ -23,6 +25,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
 import io.multiraft.service.ClientRequest;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.util.Comparator;
@@ -57,6 +60,9 @@ final class ShardCommandJudge {
     private final Map<Integer, Long> scopes = new TreeMap<>();
 
     private final Map<Message, Arrival> arrivals = new HashMap<>();
+
+    /** For each node, the commands for which it has rightly been sent WRONG_GROUP. A server may pass that on. */
+    private final SetMultimap<Address, BucketCommand> rejected = HashMultimap.create();
 
     /** Index of the last entry whose effect a client has seen. */
     private long acknowledgedIndex;
@@ -245,6 +251,7 @@ final class ShardCommandJudge {
                 // the client finds the new owner if the group rejects a command on a bucket that it is about to lose
                 require(
                         !alwaysServed
+                                || rejected.containsEntry(message.from(), command)
                                 || ShardSpecification.losesWithNextVersion(
                                         states.get((int) appliedIndex), history, bucket),
                         AVAILABILITY,
@@ -256,6 +263,7 @@ final class ShardCommandJudge {
                                 bucket,
                                 states.get((int) appliedIndex).version(),
                                 !state().awaitedHandovers().isEmpty()));
+                rejected.put(message.to(), command);
             }
             default -> {}
         }
