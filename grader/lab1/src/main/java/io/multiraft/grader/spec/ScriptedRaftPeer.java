@@ -11,15 +11,23 @@ import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A peer of the server under test. It follows {@link RaftSpecification}, but acts only when a step of the test says so.
  * Therefore all its messages are possible in a real group, whatever the order of the steps.
  */
 final class ScriptedRaftPeer {
+    /** A leader must be able to go back without hints, but it may rely on those of its own code for a long way. */
+    private static final int MAX_STEPS_WITHOUT_HINT = 20;
+
     private final ScriptedPeer endpoint;
     private final boolean givesHints;
+
+    /** The prevLogIndex of each request that this server has rejected since it last accepted one. */
+    private final Set<Long> rejectedIndices = new HashSet<>();
 
     /** Requests of the server under test that are not lost and have no reply yet, oldest first. */
     private final List<Message> requests = new ArrayList<>();
@@ -98,7 +106,13 @@ final class ScriptedRaftPeer {
 
     private MessageLite appendEntries(AppendEntriesRequest request) {
         AppendEntriesReply reply = adopt(RaftSpecification.appendEntries(state, request));
-        if (!givesHints || reply.getSuccess() || request.getTerm() < state.term()) {
+        if (reply.getSuccess()) {
+            rejectedIndices.clear();
+        } else {
+            rejectedIndices.add(request.getPrevLogIndex());
+        }
+        boolean hasHint = givesHints || rejectedIndices.size() > MAX_STEPS_WITHOUT_HINT;
+        if (!hasHint || reply.getSuccess() || request.getTerm() < state.term()) {
             return reply;
         }
         RaftSpecification.Hint hint = RaftSpecification.hint(state.log(), request.getPrevLogIndex());
