@@ -28,7 +28,8 @@ class WordsOfCodeTest {
         FileAccess.write(folder.resolve("Groups.java"), "\" has the address \" + a; \"but \" + \"it was refused\";");
 
         List<String> left = WordsOfCode.in(Stream.of(folder))
-                .without(List.of("has the address x", "but it was refused", "has the address twice", "but was refused"));
+                .without(
+                        List.of("has the address x", "but it was refused", "has the address twice", "but was refused"));
 
         assertThat(left).containsExactly("has the address twice", "but was refused");
     }
