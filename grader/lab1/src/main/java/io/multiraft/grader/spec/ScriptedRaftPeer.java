@@ -20,8 +20,11 @@ import java.util.Set;
  * Therefore all its messages are possible in a real group, whatever the order of the steps.
  */
 final class ScriptedRaftPeer {
-    /** A leader must be able to go back without hints, but it may rely on those of its own code for a long way. */
-    private static final int MAX_STEPS_WITHOUT_HINT = 20;
+    /**
+     * After rejections at more indices than this, every peer gives conflict hints. A leader must be able to decrement
+     * nextIndex without them, but may need them to repair a long log in time.
+     */
+    private static final int MAX_REJECTIONS_WITHOUT_HINT = 20;
 
     private final ScriptedPeer endpoint;
     private final boolean givesHints;
@@ -36,7 +39,7 @@ final class ScriptedRaftPeer {
     private long snapshotIndex;
     private long snapshotRecords;
 
-    /** A server that has never received a message; {@code givesHints} says whether its rejections contain a hint. */
+    /** A server that has never received a message; {@code givesHints} says whether all its rejections have a hint. */
     ScriptedRaftPeer(ScriptedPeer endpoint, boolean givesHints) {
         this.endpoint = endpoint;
         this.givesHints = givesHints;
@@ -108,11 +111,11 @@ final class ScriptedRaftPeer {
         AppendEntriesReply reply = adopt(RaftSpecification.appendEntries(state, request));
         if (reply.getSuccess()) {
             rejectedIndices.clear();
-        } else {
-            rejectedIndices.add(request.getPrevLogIndex());
+            return reply;
         }
-        boolean hasHint = givesHints || rejectedIndices.size() > MAX_STEPS_WITHOUT_HINT;
-        if (!hasHint || reply.getSuccess() || request.getTerm() < state.term()) {
+        rejectedIndices.add(request.getPrevLogIndex());
+        boolean hasHint = givesHints || rejectedIndices.size() > MAX_REJECTIONS_WITHOUT_HINT;
+        if (!hasHint || request.getTerm() < state.term()) {
             return reply;
         }
         RaftSpecification.Hint hint = RaftSpecification.hint(state.log(), request.getPrevLogIndex());

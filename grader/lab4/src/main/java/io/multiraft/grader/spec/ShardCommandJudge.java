@@ -61,8 +61,8 @@ final class ShardCommandJudge {
 
     private final Map<Message, Arrival> arrivals = new HashMap<>();
 
-    /** For each node, the commands for which it has rightly been sent WRONG_GROUP. A server may pass that on. */
-    private final SetMultimap<Address, BucketCommand> rejected = HashMultimap.create();
+    /** By receiver: the commands that got a valid WRONG_GROUP. A follower that forwarded one may relay the reply. */
+    private final SetMultimap<Address, BucketCommand> wrongGroupReplies = HashMultimap.create();
 
     /** Index of the last entry whose effect a client has seen. */
     private long acknowledgedIndex;
@@ -251,7 +251,7 @@ final class ShardCommandJudge {
                 // the client finds the new owner if the group rejects a command on a bucket that it is about to lose
                 require(
                         !alwaysServed
-                                || rejected.containsEntry(message.from(), command)
+                                || wrongGroupReplies.containsEntry(message.from(), command)
                                 || ShardSpecification.losesWithNextVersion(
                                         states.get((int) appliedIndex), history, bucket),
                         AVAILABILITY,
@@ -263,7 +263,7 @@ final class ShardCommandJudge {
                                 bucket,
                                 states.get((int) appliedIndex).version(),
                                 !state().awaitedHandovers().isEmpty()));
-                rejected.put(message.to(), command);
+                wrongGroupReplies.put(message.to(), command);
             }
             default -> {}
         }
