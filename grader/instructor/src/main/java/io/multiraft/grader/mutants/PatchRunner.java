@@ -89,7 +89,7 @@ public final class PatchRunner implements AutoCloseable {
         return results;
     }
 
-    /** The tests of the patch's step and of the required steps of its lab, with the number of runs that each gets for one patch. */
+    /** The {@linkplain TestCatalogue#ofLab tests for a patch}, with the number of runs that each gets. */
     List<TestCase> tests(PatchRepository.Entry entry, PatchFile patch) {
         return tests(entry.lab(), patch.step());
     }

@@ -84,11 +84,12 @@ public final class TestCatalogue {
         return tests;
     }
 
-    /** The tests that count for {@code lab}, and those of its step {@code step} even if that is optional. */
+    /** The tests that count for {@code lab} and, if {@code step} is optional, those of all its optional steps. */
     public List<TestCase> ofLab(String lab, String step) {
+        boolean withOptional =
+                tests.stream().anyMatch(test -> test.optional() && test.step().equals(step));
         return tests.stream()
-                .filter(test -> test.lab().equals(lab)
-                        && (!test.optional() || test.step().equals(step)))
+                .filter(test -> test.lab().equals(lab) && (withOptional || !test.optional()))
                 .toList();
     }
 

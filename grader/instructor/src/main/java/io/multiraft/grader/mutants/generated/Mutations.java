@@ -23,6 +23,7 @@ import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,12 +31,17 @@ import java.util.stream.Stream;
 final class Mutations {
     private static final Pattern REGION = Pattern.compile("// region (\\d[A-Z])");
 
+    /** Marks a statement that students add to a finished method in a later step. */
+    private static final Pattern STEP_COMMENT = Pattern.compile("// (\\d[A-Z])\\b");
+
     private final ReferenceFile file;
+    private final List<String> lines;
     private final List<Mutation> found = new ArrayList<>();
     private final Multiset<String> changes = HashMultiset.create();
 
     private Mutations(ReferenceFile file) {
         this.file = file;
+        this.lines = file.source().lines().toList();
     }
 
     /** The mutations of all labs in the repository {@code home}, in the order of the source. */
@@ -98,13 +104,26 @@ final class Mutations {
         String hash = Hashing.sha256().hashString(change + occurrence, UTF_8).toString();
         int line = node.getBegin().orElseThrow().line;
         int from = offsetOfLine(line) + node.getBegin().orElseThrow().column - 1;
-        String step = REGION.matcher(file.source().substring(0, from))
+        String step = stepInComment(node).orElseGet(() -> stepOfRegion(from));
+        int to = from + Operators.text(node).length();
+        found.add(new Mutation(member + ":" + hash.substring(0, 6), step, file, line, from, to, replacement));
+    }
+
+    /** The step that a comment names on the first line of {@code node}, or of a statement that contains it. */
+    private Optional<String> stepInComment(Node node) {
+        return Stream.concat(Stream.of(node), node.stream(Node.TreeTraversal.PARENTS))
+                .map(each -> lines.get(each.getBegin().orElseThrow().line - 1))
+                .flatMap(line -> STEP_COMMENT.matcher(line).results())
+                .map(comment -> comment.group(1))
+                .findFirst();
+    }
+
+    private String stepOfRegion(int offset) {
+        return REGION.matcher(file.source().substring(0, offset))
                 .results()
                 .reduce((first, second) -> second)
                 .orElseThrow()
                 .group(1);
-        int to = from + Operators.text(node).length();
-        found.add(new Mutation(member + ":" + hash.substring(0, 6), step, file, line, from, to, replacement));
     }
 
     private int offsetOfLine(int line) {

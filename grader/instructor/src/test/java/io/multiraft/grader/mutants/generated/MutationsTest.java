@@ -62,6 +62,13 @@ class MutationsTest {
     }
 
     @Test
+    void aCommentAssignsAWholeStatementToALaterStep() {
+        assertThat(mutationsOf(SOURCE.replace("{ continue;", "{ // 1E, 1G\n continue;")))
+                .extracting(Mutation::step)
+                .containsExactly("1E", "1E", "1E", "1E", "1E", "1B", "1B", "1B");
+    }
+
+    @Test
     void idsSurviveMovedLinesAndWindowsLineEnds() {
         List<Mutation> moved = mutationsOf(("\n\n" + SOURCE).replace("\n", "\r\n"));
         assertThat(moved.stream().map(Mutation::id))
