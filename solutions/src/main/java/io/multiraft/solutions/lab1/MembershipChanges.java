@@ -55,6 +55,10 @@ final class MembershipChanges {
         node.setVoters(history.latest());
         if (node.role() instanceof Leader leader) {
             updateFollowers(leader);
+            if (history.latest().voters().size() == 1 && !isLatestCommitted()) {
+                // the only voter can commit a removal without any reply, and so without a call of finishChange
+                context.setTimer("members", options.heartbeatInterval(), this::useLatest);
+            }
         }
         // endregion
     }
