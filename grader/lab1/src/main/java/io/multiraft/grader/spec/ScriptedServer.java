@@ -88,8 +88,17 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
 
     /** Called after each boot. */
     void attach(Raft booted) {
-        raft = booted;
         bootedAt = now();
+        noticeRestart(booted);
+    }
+
+    /** The only voter may already change its role while it boots, which is before {@link #attach}. */
+    @SuppressWarnings("ReferenceEquality")
+    private void noticeRestart(Raft booted) {
+        if (booted == raft) {
+            return;
+        }
+        raft = booted;
         isLeader = false;
         // n1 may have lost entries of its own that it had not confirmed to anybody
         while (log.size() > booted.status().lastIndex() && termAt(log.size()) == ledTerm) {
@@ -171,6 +180,7 @@ final class ScriptedServer implements Observer, OptionalStepsHarness.Listener {
 
     @Override
     public void onRoleChange(Address server, Raft changed) {
+        noticeRestart(changed);
         RaftStatus status = changed.status();
         addNoOpsUpTo(status.lastIndex());
         if (isLeader && status.role() != Role.LEADER && status.term() == ledTerm) {

@@ -63,6 +63,11 @@ final class AcknowledgementOracle extends RaftOracle {
         return Optional.ofNullable(logs.get(node));
     }
 
+    /** Whether {@code node} may reject a request that follows {@code index}, because it has compacted later entries. */
+    boolean hasCompactedBeyond(Address node, long index) {
+        return index < compactedIndex.getOrDefault(node, 0L);
+    }
+
     Optional<GrantedVote> vote(Address node) {
         return Optional.ofNullable(votes.get(node));
     }
@@ -142,7 +147,7 @@ final class AcknowledgementOracle extends RaftOracle {
         long index = request.getPrevLogIndex();
         if (request.getTerm() < acknowledged.term()
                 || index > acknowledged.index()
-                || index < compactedIndex.getOrDefault(message.from(), 0L)) {
+                || hasCompactedBeyond(message.from(), index)) {
             return;
         }
         long entryTerm = index == 0

@@ -52,7 +52,7 @@ public final class RaftMonitor implements Observer {
         applies = new ApplyOracle(simulation);
         recovery = new RecoveryOracle(acknowledgements, group);
         VoteOracle votes = new VoteOracle();
-        TermOracle terms = new TermOracle();
+        TermOracle terms = new TermOracle(group);
         SnapshotOracle snapshots = new SnapshotOracle(applies);
         Predicate<RaftOracle> isEnabled = oracle -> checkDurability || !(oracle instanceof RecoveryOracle);
         durabilityListeners = Stream.of(votes, terms, recovery, commits, snapshots)

@@ -132,6 +132,7 @@ final class RecoveryOracle extends RaftOracle {
             return reply.getSuccess();
         }
         return !mustStillHave(node, log)
+                || acknowledgements.hasCompactedBeyond(node.address(), log.index())
                 || sendHeartbeat(node, log, reply.getTerm() + 1).getSuccess();
     }
 

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 
 /** Checks the terms of all servers, and that stale requests are rejected. */
 final class TermOracle extends RaftOracle {
+    private final ObservedGroup group;
     private final Map<Address, Long> highestTerm = new HashMap<>();
     private final Map<Address, Message> lastMessages = new HashMap<>();
 
@@ -32,6 +33,10 @@ final class TermOracle extends RaftOracle {
     private record FollowedLeader(long term, String leader, long event) {}
 
     private final Map<Address, FollowedLeader> lastFollowed = new HashMap<>();
+
+    TermOracle(ObservedGroup group) {
+        this.group = group;
+    }
 
     @Override
     void onSent(Message message, RequestVoteRequest request) {
@@ -48,8 +53,7 @@ final class TermOracle extends RaftOracle {
     @Override
     void onSent(Message message, RequestVoteRequest request, RequestVoteReply reply) {
         // end of §6: a server that knows a leader may ignore candidates
-        boolean mayIgnore =
-                !reply.getVoteGranted() && termsWithLeader.getOrDefault(message.from(), -1L) == reply.getTerm();
+        boolean mayIgnore = !reply.getVoteGranted() && knowsLeader(message.from(), reply.getTerm());
         checkReply(message, mayIgnore ? reply.getTerm() : request.getTerm(), reply.getTerm(), reply.getVoteGranted());
     }
 
@@ -69,6 +73,12 @@ final class TermOracle extends RaftOracle {
         if (reply.getTerm() == request.getTerm()) {
             termsWithLeader.put(message.from(), reply.getTerm());
         }
+    }
+
+    /** The only member of a group leads without sending anything. */
+    private boolean knowsLeader(Address server, long term) {
+        return termsWithLeader.getOrDefault(server, -1L) == term
+                || !group.leaderMembers().from(server, term, 0).isEmpty();
     }
 
     /** A server that has replied to the leader of a term can only become a candidate in a higher term. */
