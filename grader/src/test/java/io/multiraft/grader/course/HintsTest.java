@@ -78,6 +78,30 @@ class HintsTest {
         }
     }
 
+    /** A hint for several rules also applies to a finding about one of them, so the hint for that rule must come first. */
+    @Test
+    void noHintIsHiddenByAnEarlierOneForMoreRules() {
+        for (int i = 0; i < ALL.size(); i++) {
+            Hint hint = ALL.get(i);
+            String file = hint.id().substring(0, hint.id().indexOf('.') + 1);
+            List<List<String>> rulesOfFindings = hint.kinds().isEmpty()
+                    ? List.of(hint.rules())
+                    : hint.kinds().stream()
+                            .map(kind -> Catalogue.find(kind).orElseThrow().rules())
+                            .toList();
+            assertThat(ALL.subList(0, i).stream()
+                            .filter(earlier -> earlier.id().startsWith(file))
+                            .filter(earlier -> Stream.of("property", "kinds", "arguments", "in")
+                                    .noneMatch(earlier.table()::has))
+                            .filter(earlier -> rulesOfFindings.stream()
+                                    .anyMatch(rules ->
+                                            !rules.isEmpty() && earlier.rules().containsAll(rules)))
+                            .map(Hint::id))
+                    .as("hints that hide %s", hint.id())
+                    .isEmpty();
+        }
+    }
+
     @Test
     void eachHintHasThreeLevelsAndTheCatalogueHasNoOthers() {
         for (Hint hint : ALL) {

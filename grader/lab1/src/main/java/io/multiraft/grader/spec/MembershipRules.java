@@ -15,17 +15,13 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
-import io.multiraft.node.TodoException;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.ChangeResult;
 import io.multiraft.raft.MemberChange;
 import io.multiraft.raft.Members;
-import io.multiraft.raft.Raft;
-import io.multiraft.raft.ReadIndex;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -36,8 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /** The rules of step 1G for the server n1. The oracles check that it counts majorities among the right voters. */
 final class MembershipRules implements Observer {
@@ -51,10 +45,6 @@ final class MembershipRules implements Observer {
 
     private final Map<Address, Long> sentAt = new HashMap<>();
 
-    /** For each follower: when the latest request that it has answered was sent. */
-    private final Map<Address, Long> answeredRequestAt = new HashMap<>();
-
-    private final List<Runnable> readChecks = new ArrayList<>();
     private long openSnapshots;
 
     MembershipRules(ScriptedServer n1) {
@@ -180,34 +170,6 @@ final class MembershipRules implements Observer {
         return objections;
     }
 
-    /** Asks n1 for a read index in its event. A majority of the voters must confirm that it still leads. */
-    void read(Raft raft) {
-        long askedAt = n1.now();
-        long firstIndex = n1.log.size();
-        try {
-            raft.readIndex(result -> {
-                Set<Address> witnesses =
-                        ScriptedServer.selfAnd(follower -> answeredRequestAt.getOrDefault(follower, NEVER) >= askedAt);
-                // members() may be ahead of the log that is known here, if this runs during a change
-                boolean isConfirmed = Stream.concat(
-                                LongStream.rangeClosed(firstIndex, n1.log.size())
-                                        .mapToObj(n1::membersAt),
-                                n1.reportedMembers().stream())
-                        .anyMatch(members -> members.isMajority(witnesses));
-                readChecks.add(() -> require(
-                        isConfirmed || !(result instanceof ReadIndex.Ready),
-                        () -> Text.of(
-                                "raft-optional.read-confirmed-by-others",
-                                Text.list(witnesses),
-                                Text.list(n1.members().voters()))));
-            });
-        } catch (TodoException e) {
-            if (!e.step().equals("2D")) {
-                throw e;
-            }
-        }
-    }
-
     // ---- messages ---------------------------------------------------------------------------------------------------
 
     @Override
@@ -220,15 +182,6 @@ final class MembershipRules implements Observer {
     public void onEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.Report report && report.kind().equals(RaftHarness.OPEN_SNAPSHOTS)) {
             openSnapshots = report.number();
-        }
-    }
-
-    @Override
-    public void onDeliver(Message message) {
-        if (message.isReply()
-                && message.to().equals(SELF)
-                && !message.methodName().endsWith("Vote")) {
-            answeredRequestAt.merge(message.from(), message.request().sentMicros(), Math::max);
         }
     }
 
@@ -309,8 +262,6 @@ final class MembershipRules implements Observer {
         if (commitIndex > commitIndexBefore(0)) {
             commitIndexAt.put(n1.now(), commitIndex);
         }
-        List.copyOf(readChecks).forEach(Runnable::run);
-        readChecks.clear();
         require(
                 n1.isVoter() || !isSettledFor(2 * n1.maxTimeout + SLACK),
                 Property.LIVENESS,

@@ -68,6 +68,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     private final PreVoteRules preVote;
     private final TransferRules transfer;
     private final MembershipRules membership;
+    private final ReadRules reads;
     private ScriptedPeers peers;
 
     /** The latest scripted leader, and how many entries of n1's log it has. */
@@ -96,6 +97,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         preVote = new PreVoteRules(n1);
         transfer = new TransferRules(n1);
         membership = new MembershipRules(n1);
+        reads = new ReadRules(n1);
     }
 
     private boolean hasChanges() {
@@ -109,7 +111,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
 
     @Override
     public void execute(List<ScriptStep> steps) {
-        List.of(n1, membership, this, preVote, transfer, monitor).forEach(simulation::addObserver);
+        List.of(n1, membership, reads, this, preVote, transfer, monitor).forEach(simulation::addObserver);
         peers = new ScriptedPeers(simulation);
         simulation.addNode(SELF, harness.nodeFactory(config, script.entriesPerCompaction));
         attach();
@@ -181,6 +183,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             peers.handleRequests();
             n1.stepDown.ifPresent(this::checkStepDown);
             membership.checkDeadlines();
+            reads.checkResults();
             preVote.checkDeadlines(membership.mustCampaign());
             transfer.checkDeadlines(peers::replies);
             return isDone.getAsBoolean();
@@ -193,6 +196,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         recordWait(micros / 1_000, () -> run(micros));
         if (hasChanges()) {
             membership.checkAfterWait(micros, confirmed, lastIndex, peers::replies);
+            reads.checkAfterWait(micros, peers::replies);
         }
     }
 
@@ -367,7 +371,8 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         Members before = n1.membersAt(prevIndex);
         Optional<Members> after = lead.change()
                 .flatMap(change -> before.after(change, prevIndex + 1L))
-                .filter(members -> !members.votersExcept(SELF).isEmpty());
+                .filter(members ->
+                        !members.votersExcept(SELF).isEmpty() || before.voters().contains(leader));
         List<LogEntry> entries = new ArrayList<>();
         after.ifPresent(members -> entries.add(LogEntry.newBuilder()
                 .setTerm(leaderTerm)
@@ -489,7 +494,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             callServer("propose(…)", raft -> transfer.propose(raft, newCommand()));
         } else {
             callServer("readIndex(…)", raft -> {
-                membership.read(raft);
+                reads.read(raft);
                 return () -> {};
             });
         }

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 
 /**
  * What the scripted peers {@code n2} to {@code n6} and the service do with the server {@code n1}, in a test of the
- * optional steps. A script states no expectations: {@link PreVoteRules}, {@link TransferRules} and {@link
- * MembershipRules} judge everything that n1 does. {@link ScriptStep} describes the steps.
+ * optional steps. A script states no expectations: {@link PreVoteRules}, {@link TransferRules}, {@link
+ * MembershipRules} and {@link ReadRules} judge everything that n1 does. {@link ScriptStep} describes the steps.
  */
 public final class Script {
     /** The highest number of a server. */

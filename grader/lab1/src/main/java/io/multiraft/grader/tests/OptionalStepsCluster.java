@@ -14,6 +14,7 @@ import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** A group of Raft servers with pre-vote and check-quorum, whose leader can hand over and change the members. */
 public final class OptionalStepsCluster extends RaftCluster {
@@ -23,12 +24,13 @@ public final class OptionalStepsCluster extends RaftCluster {
     private final OptionalStepsHarness harness;
 
     /** Boots {@code size} servers for a test of {@code step}. The first {@code voters} of them are the members. */
-    OptionalStepsCluster(Simulation simulation, RaftFactory factory, String step, int size, int voters) {
+    OptionalStepsCluster(
+            Simulation simulation, RaftFactory factory, String step, int size, int voters, RaftOptions options) {
         super(simulation, size);
         harness = step.equals("1G")
                 ? new OptionalStepsHarness(simulation, factory, monitor.membersListener())
                 : new OptionalStepsHarness(simulation, factory);
-        RaftConfig config = new RaftConfig(members.subList(0, voters), RaftOptions.DEFAULT.withPreVote());
+        RaftConfig config = new RaftConfig(members.subList(0, voters), options.withPreVote());
         members.forEach(server -> simulation.addNode(server, harness.nodeFactory(config, ENTRIES_PER_COMPACTION)));
         harness.requireWritten(step, address(1));
     }
@@ -62,14 +64,26 @@ public final class OptionalStepsCluster extends RaftCluster {
                             "raft-optional.change-not-committed",
                             OptionalStepsHarness.nameOf(change),
                             TIMEOUT_MICROS / 1_000_000));
-            for (Address server : indices.isEmpty() ? members : List.<Address>of()) {
-                harness.call(server, OptionalStepsHarness.nameOf(change), raft -> {
-                    if (harness.change(server, raft, change) == ChangeResult.ACCEPTED) {
-                        indices.add(raft.status().lastIndex());
-                    }
-                });
+            if (indices.isEmpty()) {
+                askAll(change, indices::add);
             }
             run(RETRY_INTERVAL);
+        }
+    }
+
+    /** Asks all servers once for a change of the members, and ignores the results. */
+    public void requestChange(MemberChange.Kind kind, int node) {
+        askAll(new MemberChange(kind, address(node)), index -> {});
+    }
+
+    /** Asks all servers for {@code change}; {@code onAccepted} gets the index of its entry. */
+    private void askAll(MemberChange change, LongConsumer onAccepted) {
+        for (Address server : members) {
+            harness.call(server, OptionalStepsHarness.nameOf(change), raft -> {
+                if (harness.change(server, raft, change) == ChangeResult.ACCEPTED) {
+                    onAccepted.accept(raft.status().lastIndex());
+                }
+            });
         }
     }
 

@@ -12,6 +12,7 @@ import io.multiraft.grader.spec.RaftTestProfile;
 import io.multiraft.grader.spec.RandomScripts;
 import io.multiraft.grader.spec.Script;
 import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftOptions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -56,7 +57,12 @@ public final class RaftTrial extends Trial {
 
     /** For steps 1E to 1G: {@code size} servers in a reliable network, of which the first {@code voters} are members. */
     public OptionalStepsCluster clusterWithPreVote(int size, int voters) {
-        return new OptionalStepsCluster(newSimulation(NetworkModel.RELIABLE), raft, step(), size, voters);
+        return clusterWithPreVote(size, voters, RaftOptions.DEFAULT);
+    }
+
+    /** The same with other options. */
+    public OptionalStepsCluster clusterWithPreVote(int size, int voters, RaftOptions options) {
+        return new OptionalStepsCluster(newSimulation(NetworkModel.RELIABLE), raft, step(), size, voters, options);
     }
 
     /** For steps 1E to 1G: runs a random fault schedule of this kind. */

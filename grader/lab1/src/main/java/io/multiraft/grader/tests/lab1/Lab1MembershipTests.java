@@ -16,13 +16,14 @@ import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.OptionalStepsCluster;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
+import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Optional step 1G: membership changes. A {@link Script} is judged by the specification of the step. */
 final class Lab1MembershipTests {
 
-    @Graded(step = "1G", points = 1, rules = "1G.1 1G.2", runs = 2)
+    @Graded(step = "1G", points = 1, rules = "1G.1 1G.2 1G.5", runs = 2)
     void theLatestMembersInTheLogAreInForce(RaftTrial trial) {
         trial.runScript(Script.withVoters(1, 2, 3)
                 .compactingEvery(2)
@@ -42,7 +43,15 @@ final class Lab1MembershipTests {
                 .change(REMOVE, 2)
                 .overwrite(2, 1)
                 .restart()
-                .elect());
+                .elect()
+                // the leader n2 removes itself and is switched off, so n1 commits the removal without any reply
+                .receiveChange(REMOVE, 3, true)
+                .receiveChange(REMOVE, 4, true)
+                .receiveChange(REMOVE, 2, false)
+                .elect()
+                .connect(SILENT, 2)
+                .propose()
+                .waitFor(26));
     }
 
     @Graded(step = "1G", points = 1, rules = "1G.3", runs = 2)
@@ -62,6 +71,9 @@ final class Lab1MembershipTests {
                 .overwrite(2, 1)
                 .receiveChange(ADD_LEARNER, 5, false)
                 .receiveSnapshot(2, Optional.empty(), 1)
+                // the snapshot ends exactly at the index of members that were never committed
+                .receiveChange(ADD_LEARNER, 5, false)
+                .receiveSnapshot(1, Optional.empty(), 1)
                 // n6 gets a snapshot while the entry that adds it is not committed
                 .elect()
                 .propose()
@@ -78,7 +90,10 @@ final class Lab1MembershipTests {
                 .change(REMOVE, 4)
                 .repeat(20, Script::propose)
                 .change(REMOVE, 6)
-                .waitFor(9));
+                .waitFor(9)
+                // the voters of a snapshot count without a restart
+                .receiveSnapshot(0, Optional.of(Script.changeOf(PROMOTE, 5)), 1)
+                .elect());
     }
 
     @Graded(step = "1G", points = 2, rules = "1G.4 1G.5", runs = 2)
@@ -108,7 +123,19 @@ final class Lab1MembershipTests {
                 .connect(NORMAL, 4)
                 .waitFor(3)
                 .follow(0)
-                .elect());
+                .elect()
+                // a read waits for n2, until n1 removes it and is the only voter
+                .propose()
+                .waitFor(3)
+                .change(REMOVE, 3)
+                .waitFor(3)
+                .change(REMOVE, 4)
+                .read()
+                .waitFor(3)
+                .connect(SILENT, 2, 5)
+                .read()
+                .change(REMOVE, 2)
+                .waitFor(26));
     }
 
     @Graded(step = "1G", points = 2, rules = "1G.6 1G.7", runs = 2)
@@ -136,7 +163,7 @@ final class Lab1MembershipTests {
                 .change(REMOVE, 3));
     }
 
-    @Graded(step = "1G", points = 1, rules = "1G.8", runs = 2)
+    @Graded(step = "1G", points = 1, rules = "1G.5 1G.8", runs = 2)
     void aLearnerMustCatchUpBeforeItVotes(RaftTrial trial) {
         trial.runScript(Script.withVoters(1, 2, 3)
                 .elect()
@@ -159,10 +186,20 @@ final class Lab1MembershipTests {
                 .waitFor(1)
                 .change(ADD_LEARNER, 3)
                 .waitFor(9)
-                .change(PROMOTE, 3));
+                .change(PROMOTE, 3)
+                // also directly after n1 has committed the removal by itself
+                .receiveChange(REMOVE, 3, true)
+                .receiveChange(REMOVE, 4, true)
+                .receiveChange(REMOVE, 2, false)
+                .elect()
+                .connect(SILENT, 2)
+                .propose()
+                .change(ADD_LEARNER, 2)
+                .connect(NORMAL, 2)
+                .waitFor(9));
     }
 
-    @Graded(step = "1G", points = 2, rules = "1G.5 1G.9 1G.10", runs = 2)
+    @Graded(step = "1G", points = 2, rules = "1G.4 1G.5 1G.9 1G.10", runs = 2)
     void aLeaderCanRemoveAFollowerAndItself(RaftTrial trial) {
         trial.runScript(Script.withVoters(1, 2, 3, 4)
                 .compactingEvery(1)
@@ -177,6 +214,9 @@ final class Lab1MembershipTests {
                 .connect(HEARTBEATS_ONLY, 3)
                 .change(REMOVE, 1)
                 .waitFor(9)
+                .connect(SILENT, 3)
+                .read()
+                .waitFor(1)
                 .connect(NORMAL, 3)
                 .waitFor(26));
     }
@@ -188,7 +228,9 @@ final class Lab1MembershipTests {
                 .ask(4, PRE_VOTE, 1, 0)
                 .ask(4, VOTE, 1, 0)
                 .overwrite(5, 1)
-                .receiveChange(ADD_LEARNER, 1, true)
+                .receiveChange(ADD_LEARNER, 1, false)
+                .waitFor(9)
+                .follow(0)
                 .waitFor(9)
                 .ask(6, PRE_VOTE, 1, 0)
                 .ask(6, VOTE, 1, 0)
@@ -246,7 +288,7 @@ final class Lab1MembershipTests {
 
     @Graded(step = "1G", points = 1, rules = "1G.4 1G.12", runs = 4)
     void aGroupGrowsFromOneServerAndShrinksAgain(RaftTrial trial) {
-        OptionalStepsCluster cluster = trial.clusterWithPreVote(3, 1);
+        OptionalStepsCluster cluster = trial.clusterWithPreVote(3, 1, RaftOptions.DEFAULT.withBatchedProposals());
         cluster.commit(12).onServers(1);
         cluster.change(ADD_LEARNER, 2);
         cluster.commit(1).onServers(2);
@@ -269,6 +311,22 @@ final class Lab1MembershipTests {
         cluster.runMillis(500);
         cluster.crash(1, 2);
         cluster.commit(1).onServers(1);
+        // n3 crashes while it promotes a learner, before its disk has the last entries that it committed by itself
+        cluster.restart(2);
+        cluster.change(ADD_LEARNER, 2);
+        cluster.commit(1).onServers(2);
+        cluster.setDiskSyncTime(3, Duration.ofMillis(40));
+        cluster.proposeToAll();
+        cluster.requestChange(PROMOTE, 2); // n2 lags, so this may only begin a round of catching up
+        cluster.runMillis(100);
+        cluster.proposeToAll();
+        cluster.proposeToAll();
+        cluster.requestChange(PROMOTE, 2);
+        cluster.runMillis(60);
+        cluster.crash(3);
+        cluster.setDiskSyncTime(3, Duration.ZERO);
+        cluster.restart(3);
+        cluster.commit(2).onServers(2);
     }
 
     @Graded(

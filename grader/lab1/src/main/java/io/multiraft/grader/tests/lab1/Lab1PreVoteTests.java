@@ -51,12 +51,22 @@ final class Lab1PreVoteTests {
                 .ask(3, PRE_VOTE, 1, 0)
                 .elect()
                 .waitFor(9)
-                .ask(3, PRE_VOTE, 1, 1));
+                .ask(3, PRE_VOTE, 1, 1)
+                // timers that n1 has set as the leader must not make it forget its successor
+                .repeat(12, script -> script.follow(0).waitFor(2).ask(3, PRE_VOTE, 1, 0)));
     }
 
     @Graded(step = "1E", points = 3, rules = "1E.1 1E.2 1E.5", runs = 4)
     void anElectionNeedsThePreVotesOfOneRound(RaftTrial trial) {
         trial.runScript(Script.withVoters(1, 2, 3, 4, 5)
+                // late votes can elect n1 during its next round, whose pre-votes must then start no election
+                .awaitPreVote()
+                .answer(GRANT, 2, 3)
+                .awaitPreVote()
+                .grantOldest(2)
+                .grantOldest(3)
+                .answer(GRANT, 2, 3)
+                .repeat(4, script -> script.answer(REJECT, 2, 3, 4, 5))
                 .follow(1)
                 .awaitPreVote()
                 .answer(GRANT, 2)
