@@ -63,11 +63,6 @@ final class AcknowledgementOracle extends RaftOracle {
         return Optional.ofNullable(logs.get(node));
     }
 
-    /** Whether {@code node} may reject a request that follows {@code index}, because it has compacted later entries. */
-    boolean hasCompactedBeyond(Address node, long index) {
-        return index < compactedIndex.getOrDefault(node, 0L);
-    }
-
     Optional<GrantedVote> vote(Address node) {
         return Optional.ofNullable(votes.get(node));
     }
@@ -79,7 +74,8 @@ final class AcknowledgementOracle extends RaftOracle {
 
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
-        if (kind.equals("compacted") || kind.equals("installed")) {
+        // a compaction just before a crash can be on the disk although it was never reported
+        if (kind.equals("compacted") || kind.equals("installed") || kind.equals("booted")) {
             compactedIndex.merge(node.address(), number, Math::max);
         }
     }
@@ -147,7 +143,7 @@ final class AcknowledgementOracle extends RaftOracle {
         long index = request.getPrevLogIndex();
         if (request.getTerm() < acknowledged.term()
                 || index > acknowledged.index()
-                || hasCompactedBeyond(message.from(), index)) {
+                || index < compactedIndex.getOrDefault(message.from(), 0L)) {
             return;
         }
         long entryTerm = index == 0

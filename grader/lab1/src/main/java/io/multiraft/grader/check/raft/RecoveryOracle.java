@@ -120,7 +120,8 @@ final class RecoveryOracle extends RaftOracle {
         long event = log.reply().sentEvent();
         Supplier<Text> facts =
                 () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event);
-        Violation.require(couldHaveRecovered(node, log), Property.DURABILITY, facts);
+        Violation.require(
+                couldHaveRecovered(node, log) || hasStateBeyond(node, log.index()), Property.DURABILITY, facts);
         if (log.term() > 1) {
             checkTerm(node, log.term(), event);
         }
@@ -132,8 +133,18 @@ final class RecoveryOracle extends RaftOracle {
             return reply.getSuccess();
         }
         return !mustStillHave(node, log)
-                || acknowledgements.hasCompactedBeyond(node.address(), log.index())
                 || sendHeartbeat(node, log, reply.getTerm() + 1).getSuccess();
+    }
+
+    /**
+     * Whether the saved state machine has applied later entries. Then the server may have compacted them, and may reject
+     * a request that follows {@code index}. It can crash before it has told anybody about these entries.
+     */
+    private boolean hasStateBeyond(SimNode node, long index) {
+        return copyOf(node).deliver(new NodeEvent.Start(), 0).stream()
+                .anyMatch(effect -> effect instanceof NodeEffect.Report report
+                        && report.kind().equals("booted")
+                        && report.number() > index);
     }
 
     /**
@@ -190,16 +201,20 @@ final class RecoveryOracle extends RaftOracle {
                 .findFirst();
     }
 
+    private NodeRuntime copyOf(SimNode node) {
+        return new NodeRuntime(
+                node.address(),
+                node.nodeFactory(),
+                new MemoryStorage(node.durableImage()),
+                node.randomForCopy(checkCount));
+    }
+
     @SuppressWarnings("unchecked")
     private <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
             SimNode node, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
         // the copy must not be able to tell from its random numbers or its clock that this is not a real restart
         long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
-        NodeRuntime copy = new NodeRuntime(
-                node.address(),
-                node.nodeFactory(),
-                new MemoryStorage(node.durableImage()),
-                node.randomForCopy(checkCount));
+        NodeRuntime copy = copyOf(node);
         try {
             copy.deliver(new NodeEvent.Start(), 0);
             List<NodeEffect> effects = copy.deliver(
