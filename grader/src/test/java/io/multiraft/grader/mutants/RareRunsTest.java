@@ -22,6 +22,14 @@ class RareRunsTest {
         assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
     }
 
+    @Test
+    void aClientThatWaitsForAConfigurationIsNotIdle() throws Exception {
+        RunOutcome outcome =
+                run("client-backoff-grows", "aClientFindsTheRightGroupInEveryOrderOfEvents", 148636692173322L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
         Entry entry = new PatchRepository(HOME.resolve("grader/src/test/variants"))
                 .select(List.of(variant))

@@ -488,9 +488,8 @@ final class ClientJudge implements Observer {
     }
 
     private void checkProgress(ClientCommand command, long now) {
-        if (cluster.groupFor(command.command()).isEmpty()) {
-            lastActivity = now; // the client waits for a configuration
-        }
+        long groupKnownSince = cluster.groupKnownSinceMicros(command.command());
+        lastActivity = Math.max(lastActivity, groupKnownSince); // waiting for a configuration is not idle time
         Text name = command.name();
         long age = now - currentSince;
         require(
@@ -500,7 +499,9 @@ final class ClientJudge implements Observer {
         long idle = now - lastActivity;
         Attempt last = command.lastAttempt().orElse(null);
         if (last == null) {
-            long limit = cluster.startDelayMicros();
+            // 4A 14: a client that has waited for a configuration may first finish its pause
+            boolean hasWaited = groupKnownSince > currentSince + backoff;
+            long limit = hasWaited ? cluster.maxPauseMicros() + IMMEDIATELY : cluster.startDelayMicros();
             require(idle <= limit, LIVENESS, () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI));
             return;
         }

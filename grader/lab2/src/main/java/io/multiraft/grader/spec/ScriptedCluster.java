@@ -32,6 +32,11 @@ interface ScriptedCluster {
     /** The group that must execute {@code command}, as far as the client knows; empty if it must wait. */
     Optional<Group> groupFor(KvCommand command);
 
+    /** Since when the client has known a group for {@code command} without interruption; now, if it knows none. */
+    default long groupKnownSinceMicros(KvCommand command) {
+        return 0;
+    }
+
     /** The group of {@code server}. */
     Group groupOf(String server);
 

@@ -154,6 +154,15 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     @Override
+    public long groupKnownSinceMicros(KvCommand command) {
+        int first = received.size();
+        while (first > 0 && owner(received.get(first - 1).config(), command).isPresent()) {
+            first--;
+        }
+        return first < received.size() ? received.get(first).micros() : simulation.nowMicros();
+    }
+
+    @Override
     public Group groupOf(String server) {
         return Stream.of(groups, firstGroups, withReplacementServers())
                 .flatMap(each -> each.entrySet().stream())
