@@ -43,7 +43,7 @@ final class AcknowledgementOracle extends RaftOracle {
     private final LogMatchingOracle leaderLogs;
     private final Map<Address, AcknowledgedLog> logs = new HashMap<>();
     private final Map<Address, GrantedVote> votes = new HashMap<>();
-    private final Map<Address, Long> compactedIndex = new HashMap<>();
+    private final Map<Address, Long> maybeCompactedUpTo = new HashMap<>();
 
     private final Set<Address> crashedSinceAcknowledgement = new HashSet<>();
 
@@ -76,7 +76,7 @@ final class AcknowledgementOracle extends RaftOracle {
     void onReport(SimNode node, String kind, long number, Object detail) {
         // a compaction just before a crash can be on the disk although it was never reported
         if (kind.equals("compacted") || kind.equals("installed") || kind.equals("booted")) {
-            compactedIndex.merge(node.address(), number, Math::max);
+            maybeCompactedUpTo.merge(node.address(), number, Math::max);
         }
     }
 
@@ -143,7 +143,7 @@ final class AcknowledgementOracle extends RaftOracle {
         long index = request.getPrevLogIndex();
         if (request.getTerm() < acknowledged.term()
                 || index > acknowledged.index()
-                || index < compactedIndex.getOrDefault(message.from(), 0L)) {
+                || index < maybeCompactedUpTo.getOrDefault(message.from(), 0L)) {
             return;
         }
         long entryTerm = index == 0

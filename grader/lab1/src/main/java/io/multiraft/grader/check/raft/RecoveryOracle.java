@@ -121,7 +121,7 @@ final class RecoveryOracle extends RaftOracle {
         Supplier<Text> facts =
                 () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event);
         Violation.require(
-                couldHaveRecovered(node, log) || hasStateBeyond(node, log.index()), Property.DURABILITY, facts);
+                couldHaveRecovered(node, log) || hasAppliedBeyond(node, log.index()), Property.DURABILITY, facts);
         if (log.term() > 1) {
             checkTerm(node, log.term(), event);
         }
@@ -140,7 +140,7 @@ final class RecoveryOracle extends RaftOracle {
      * Whether the saved state machine has applied later entries. Then the server may have compacted them, and may reject
      * a request that follows {@code index}. It can crash before it has told anybody about these entries.
      */
-    private boolean hasStateBeyond(SimNode node, long index) {
+    private boolean hasAppliedBeyond(SimNode node, long index) {
         return copyOf(node).deliver(new NodeEvent.Start(), 0).stream()
                 .anyMatch(effect -> effect instanceof NodeEffect.Report report
                         && report.kind().equals("booted")
