@@ -30,6 +30,14 @@ class RareRunsTest {
         assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
     }
 
+    @Test
+    void aLeaderThatStartsOverAfterEachHeartbeatGetsConflictHints() throws Exception {
+        RunOutcome outcome =
+                run("one-request-at-a-time", "aServerFollowsFigure2WhenItReplicatesEntries", 230484070011227L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
         Entry entry = new PatchRepository(HOME.resolve("grader/src/test/variants"))
                 .select(List.of(variant))

@@ -22,9 +22,10 @@ import java.util.Set;
 final class ScriptedRaftPeer {
     /**
      * After rejections at more indices than this, every peer gives conflict hints. A leader must be able to decrement
-     * nextIndex without them, but may need them to repair a long log in time.
+     * nextIndex without them, but may need them to repair a long log in time. Some leaders start over after each
+     * heartbeat, so this many round trips must fit into the shortest heartbeat interval.
      */
-    private static final int MAX_REJECTIONS_WITHOUT_HINT = 20;
+    private static final int MAX_REJECTIONS_WITHOUT_HINT = 5;
 
     private final ScriptedPeer endpoint;
     private final boolean givesHints;
