@@ -37,7 +37,6 @@ class HostileCodeTest {
 
     @BeforeEach
     void copyTheReference() throws IOException {
-        System.setProperty("lab.timeouts", "1000,1000,20000");
         sources = Files.createDirectories(folder.resolve("repo/lab1-raft/src/main/java/io/multiraft/lab1"));
         List<Path> files;
         try (Stream<Path> content = Files.list(REFERENCE)) {
@@ -100,6 +99,16 @@ class HostileCodeTest {
     @CsvSource(delimiter = '|', textBlock = """
             while (context != null) { }                    | CRASH       | is still running at io.multiraft.lab1.RaftNode.becomeFollower(
             var lock = new java.util.concurrent.locks.ReentrantReadWriteLock(); lock.readLock().lock(); lock.writeLock().lock(); | CRASH | is blocked at io.multiraft.lab1.RaftNode
+            """)
+    void aHandlerThatNeverReturnsFailsOnlyTheAffectedTest(String code, String property, String message)
+            throws IOException {
+        // only here: on a busy machine, code that does return can take longer than this
+        System.setProperty("lab.timeouts", "1000,1000,20000");
+        assertOnlyTheAffectedTestFails(code, property, message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             System.exit(0);                                | CRASH       | System.exit at io.multiraft.lab1.RaftNode.becomeFollower(
             Runtime.getRuntime().halt(0);                  | CRASH       | uses Runtime.halt
             long[] all = new long[Integer.MAX_VALUE - 8]; all[0] = 1; | CRASH | used up all memory (
@@ -113,6 +122,10 @@ class HostileCodeTest {
                 sources.resolve("Hostile.java"),
                 "package io.multiraft.lab1; final class Hostile extends Error { static final long serialVersionUID = 1;"
                         + " public String getMessage() { return getMessage(); } }");
+        assertOnlyTheAffectedTestFails(code, property, message);
+    }
+
+    private void assertOnlyTheAffectedTestFails(String code, String property, String message) throws IOException {
         insertInHandler(code);
         JsonNode report = grade();
         assertFailed(test(report, AFFECTED), property, message);
