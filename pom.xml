@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.multiraft</groupId>
   <artifactId>multi-raft-labs</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>Multi-Raft labs</name>
   <licenses>
@@ -20,6 +20,9 @@
     <module>lab3-configserver</module>
     <module>lab4-shardkv</module>
     <!-- not for students -->
+    <module>grader/host</module>
+    <module>grader/host/bundle</module>
+    <module>grader/testing</module>
     <module>grader/text</module>
     <module>grader/simulator</module>
     <module>grader/platform</module>
@@ -33,7 +36,9 @@
     <module>grader/runner</module>
     <module>grader/system</module>
     <module>grader/clusterpage</module>
+    <module>grader/bench</module>
     <module>grader/instructor</module>
+    <module>grader/mutants</module>
     <module>grader</module>
     <!-- end -->
   </modules>
@@ -240,7 +245,12 @@
       </dependency>
       <dependency>
         <groupId>io.multiraft</groupId>
-        <artifactId>lab1-raft</artifactId>
+        <artifactId>lab1-raft-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.multiraft</groupId>
+        <artifactId>host</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -522,6 +532,22 @@
       <modules>
         <module>solutions</module>
       </modules>
+    </profile>
+    <profile>
+      <id>has-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.multiraft</groupId>
+          <artifactId>grader-testing</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- The launcher's own build: its own output folder, without student-owned packages, tests and checks of style. -->

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.multiraft</groupId>
     <artifactId>multi-raft-labs</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
   </parent>
   <artifactId>grader</artifactId>
   <name>Grader: command line</name>
@@ -24,7 +24,17 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
+      <artifactId>grader-mutants</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
       <artifactId>grader-clusterpage</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
+      <artifactId>grader-bench</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

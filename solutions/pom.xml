@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.multiraft</groupId>
     <artifactId>multi-raft-labs</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
   </parent>
   <artifactId>solutions</artifactId>
   <name>Reference solutions</name>
@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft</artifactId>
+      <artifactId>lab1-raft-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.multiraft</groupId>
     <artifactId>multi-raft-labs</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>grader-simulator</artifactId>
@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>lab1-raft</artifactId>
+      <artifactId>lab1-raft-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -2,7 +2,6 @@
 package io.multiraft.grader.cli;
 
 import com.google.common.base.Joiner;
-import io.multiraft.grader.classroom.Part;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -20,6 +19,7 @@ import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
 import io.multiraft.grader.mutants.WrittenPage;
 import io.multiraft.grader.mutants.generated.GeneratedMutants;
+import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Quantity;
 import java.nio.file.Path;

@@ -10,8 +10,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import io.multiraft.grader.docs.GraderSources;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,15 +19,9 @@ class ArchitectureTest {
     private static final JavaClasses EVERYTHING = importEverything();
 
     private static JavaClasses importEverything() {
-        List<Path> folders = Stream.concat(
-                        Stream.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv", "solutions")
-                                .map(GraderSources.HOME::resolve),
-                        GraderSources.modules().stream())
-                .map(module -> module.resolve("target/classes"))
-                .toList();
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPaths(folders);
+                .importPackages("io.multiraft");
     }
 
     @Test

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
-import static io.multiraft.grader.classroom.SampleFiles.HOME;
-import static io.multiraft.grader.classroom.SampleFiles.filesIn;
+import static io.multiraft.grader.testing.SampleFiles.HOME;
+import static io.multiraft.grader.testing.SampleFiles.filesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;

@@ -4,7 +4,6 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.multiraft.grader.classroom.SampleFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.TodoTexts;
@@ -13,6 +12,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Path;

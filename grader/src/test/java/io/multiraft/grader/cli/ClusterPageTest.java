@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.timeline.Browser;
+import io.multiraft.grader.testing.Browser;
 import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.classroom.SampleFiles.LAB1;
+import static io.multiraft.grader.testing.SampleFiles.LAB1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.SampleFiles;
 import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,7 +32,7 @@ class CourseUpdateTest {
     @Test
     void theUpdateKeepsWhatPeopleHaveWrittenAndTheArchiveOfAStudentIsGraded() throws Exception {
         Path labs = folder.resolve("labs");
-        SampleFiles.unpackFixture("15bfc1c8-published.zip", labs);
+        DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8-published.zip"), labs);
         new SkeletonFolder(labs).write(Skeleton.upTo("1A", SampleFiles.HOME, "lab1"));
         FileAccess.write(labs.resolve(LAB1 + "Mine.java"), "package io.multiraft.lab1; class Mine {}");
         FileAccess.write(labs.resolve(LAB1 + "._Mine.java"), "\0");

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.mutants.PatchFixture.diff;
-import static io.multiraft.grader.mutants.PatchFixture.header;
-import static io.multiraft.grader.mutants.PatchFixture.write;
+import static io.multiraft.grader.testing.PatchFixture.diff;
+import static io.multiraft.grader.testing.PatchFixture.header;
+import static io.multiraft.grader.testing.PatchFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.classroom.SampleFiles.LAB1;
-import static io.multiraft.grader.classroom.SampleFiles.below;
-import static io.multiraft.grader.classroom.SampleFiles.bytes;
-import static io.multiraft.grader.classroom.SampleFiles.skeleton;
-import static io.multiraft.grader.classroom.SampleFiles.solved;
-import static io.multiraft.grader.classroom.SampleFiles.text;
-import static io.multiraft.grader.classroom.SampleFiles.zip;
+import static io.multiraft.grader.testing.SampleFiles.LAB1;
+import static io.multiraft.grader.testing.SampleFiles.below;
+import static io.multiraft.grader.testing.SampleFiles.bytes;
+import static io.multiraft.grader.testing.SampleFiles.skeleton;
+import static io.multiraft.grader.testing.SampleFiles.solved;
+import static io.multiraft.grader.testing.SampleFiles.text;
+import static io.multiraft.grader.testing.SampleFiles.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.SampleFiles;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
@@ -236,7 +237,7 @@ class TermTest {
     @Test
     void theResultsOf15bfc1c8OpenWholeAndAreKeptWhenTheyAreGradedAgain() {
         Path old = folder.resolve("old");
-        SampleFiles.unpackFixture("15bfc1c8.zip", old);
+        DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8.zip"), old);
         String table = FileAccess.read(old.resolve("table.txt"));
         assertThat(LabCommand.run("class", "table", "--results", path("old/results")))
                 .isEqualTo(new LabCommand(0, table, ""));

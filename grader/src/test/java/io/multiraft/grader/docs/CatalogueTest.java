@@ -41,7 +41,7 @@ class CatalogueTest {
             + "|classroom/(cli/|table/)?(?!SubmissionResult|SubmitCommand|LabGrade)\\w+"
             + "|classroom/\\w+/(DownloadArchive|Submission|Classroom50Result)"
             + "|cli/(Course\\w*|Live\\w*|MutantsCommand|RebasePatchesCommand|SkeletonCommand|Main)"
-            + "|launcher/GraderBuild)\\.java");
+            + "|options/Part|launcher/GraderBuild)\\.java");
 
     /** Where an IllegalArgumentException means that the author of a test has misused the kit. */
     private static final Pattern TEST_KIT = Pattern.compile(".*/grader/(simulator|kit|text|lab\\d)/src/.*");

@@ -4,10 +4,10 @@ package io.multiraft.grader.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.multiraft.grader.classroom.SampleFiles;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.mutants.PatchFixture;
+import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

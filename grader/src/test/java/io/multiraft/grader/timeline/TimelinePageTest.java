@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;

@@ -111,7 +111,7 @@ public final class GraderBuild {
         }
         FileTime start = Files.getLastModifiedTime(Files.writeString(LOG, "")); // by the clock of the file system
         ProcessBuilder builder =
-                new ProcessBuilder(maven, "-B", "-Plauncher,-tested", "-pl", "grader", "-am", "package");
+                new ProcessBuilder(maven, "-B", "-Plauncher,-tested,-has-tests", "-pl", "grader", "-am", "package");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
                 .put(

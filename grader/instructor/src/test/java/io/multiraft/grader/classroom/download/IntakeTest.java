@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+import static io.multiraft.grader.testing.SampleFiles.bytes;
+import static io.multiraft.grader.testing.SampleFiles.text;
+import static io.multiraft.grader.testing.SampleFiles.zip;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.multiraft.grader.classroom.roster.RosterReader;
+import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.HandIn;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.SampleFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The downloads of learning platforms are assigned to the right students, or else are reported. */
+class IntakeTest {
+    private static final String ROSTER = """
+            id,login,name,team
+            1001,dlin,"Lin, Daya",
+            1002,li,José García,
+            0020270001,,王小明,
+            0020270002,,李华,
+            0020270003,,王伟,
+            0020270004,,王伟,
+            1005,,Ada Ames,Team 7
+            1006,,Bo Berg,Team 7
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, byte[]> files = new TreeMap<>();
+    private final Map<String, String> assigned = new TreeMap<>();
+
+    private static byte[] source(String type, String version) {
+        return bytes("package io.multiraft.lab1; class " + type + " {} // " + version);
+    }
+
+    private static byte[] archive(String version) {
+        return zip(Map.of("Node.java", source("Node", version)));
+    }
+
+    private void add(String... names) {
+        for (String name : names) {
+            files.put(name, name.endsWith(".zip") ? archive(name) : source("Node", name));
+        }
+    }
+
+    private Intake read() {
+        FileAccess.writeAll(folder.resolve("download"), files);
+        return read(folder.resolve("download"));
+    }
+
+    private Intake read(Path path) {
+        FileAccess.write(folder.resolve("roster.csv"), ROSTER);
+        FileAccess.write(folder.resolve("home").resolve(SampleFiles.LAB1 + "Log.java"), "");
+        try (Download download = new Download(path)) {
+            StudentIndex index = new StudentIndex(RosterReader.read(folder.resolve("roster.csv"), note -> {}));
+            return Intake.byRoster(download, index, assigned, "lab1", folder.resolve("home"));
+        }
+    }
+
+    private HandIn only() {
+        List<HandIn> all = read().handIns();
+        assertThat(all).hasSize(1);
+        return all.get(0);
+    }
+
+    private static String code(HandIn handIn, String type) {
+        return text(handIn.code().files().get(SampleFiles.LAB1 + type + ".java"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lindaya_1001_50001_lab1.zip                                  | 1001       |
+            garcíajosé_777_1001_from-dlin.zip                            | 1002       |
+            Daya Lin_1002_assignsubmission_file_/lab1.zip                | 1001       |
+            Jose Garcia_77_assignsubmission_file_Node.java               | 1002       |
+            小明 王_78_assignsubmission_file/Node.java                    | 0020270001 |
+            王伟_79_assignsubmission_file/0020270004.zip                  | 0020270004 |
+            Lab 1_dlin_attempt_2027-03-01-21-15-09_1002.zip              | 1001       | 2027-03-01T21:15:09
+            1002-815 - Daya Lin - Mar 1, 2027 915 PM/lab1.zip            | 1001       | 2027-03-01T21:15:00
+            7-815 - Daya Lin - 2 March, 2027 1205 AM - Node.java         | 1001       | 2027-03-02T00:05:00
+            计算机1班/0020270002-李华.zip                                  | 0020270002 |
+            20270001王小明实验一.zip                                       | 0020270001 |
+            李华的作业/lab1/Node.java                                      | 0020270002 |
+            lab1-dlin/Node.java                                          | 1001       |
+            DayaLinLab1.zip                                              | 1001       |
+            team07.zip                                                   | 1005 1006  |
+            Team 7-Bo Berg_80_assignsubmission_file_/a.zip               | 1005 1006  |
+            team_1001_1002_lab1.zip                                      | 1001 1002  |
+            1001_1002_lab1.zip                                           | 1001 1002  |
+            """)
+    void aFileIsAssignedByIdLoginNameOrTeam(String name, String owners, String time) {
+        add(name);
+        HandIn handIn = only();
+        assertThat(String.join(" ", handIn.names())).isEqualTo(owners);
+        assertThat(handIn.arrival().time()).isEqualTo(time);
+        assertThat(code(handIn, "Node")).endsWith(name);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            王伟.zip                                   | it fits 0020270003 王伟 and 0020270004 王伟
+            0020270001-李华.zip                        | it fits 0020270001 王小明 and 0020270002 李华
+            李华明.zip                                 | it fits nobody
+            10011.zip                                 | it fits nobody
+            Wei Li_81_assignsubmission_file_a.zip     | it fits nobody
+            Nia New_1001_assignsubmission_file_a.zip  | it fits nobody
+            """)
+    void aFileThatFitsNobodyOrSeveralIsReported(String name, String reason) {
+        add(name);
+        Intake intake = read();
+        assertThat(intake.handIns()).isEmpty();
+        assertThat(intake.strays())
+                .singleElement()
+                .satisfies(stray -> assertThat(stray.reason()).startsWith(reason));
+        assigned.put(name, "dlin");
+        assertThat(only().names()).containsExactly("1001");
+    }
+
+    @Test
+    void twoUsersWithTheNameOfOneStudentAreNotTakenForTwoAttempts() {
+        add("Daya Lin_5_assignsubmission_file/a.zip", "Daya Lin_6_assignsubmission_file/a.zip");
+        assertThat(read().strays()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lindaya_1001_9999_z.zip                           | lindaya_LATE_1001_10000_a.zip
+            1-2 - Daya Lin - Mar 9, 2027 1159 AM/a.zip        | 1-2 - Daya Lin - Mar 9, 2027 101 PM/a.zip
+            L_dlin_attempt_2027-03-01-09-00-00_Node.java      | L_dlin_attempt_2027-03-02-08-00-00_a.zip
+            1001_v9.zip                                       | 1001_v10.zip
+            1001/lab1.zip                                     | 1001/lab1 (1).zip
+            1005.zip                                          | 1006.zip
+            """)
+    void theNewerOfTwoAttemptsIsGradedUnlessItIsLeftOut(String older, String newer) {
+        add(older, newer);
+        assertThat(code(only(), "Node")).endsWith(newer);
+        assertThat(only().arrival().remarks()).singleElement().asString().startsWith("handed in twice: graded ");
+        assigned.put(only().arrival().file(), Intake.NOBODY);
+        assertThat(code(only(), "Node")).endsWith(older);
+    }
+
+    @Test
+    void singleFilesGetTheirNamesBackAndReplaceTheirOlderVersions() {
+        files.put(
+                "lindaya_1001_1_all.zip",
+                zip(Map.of("Node.java", source("Node", "1"), "Log.java", source("Log", "1"))));
+        files.put("lindaya_1001_2_Node.java", source("Node", "2"));
+        files.put("lindaya_1001_3_Node-1.java", source("Node", "3"));
+        HandIn handIn = only();
+        assertThat(handIn.code().files()).hasSize(2);
+        assertThat(code(handIn, "Node")).endsWith("3");
+        assertThat(code(handIn, "Log")).endsWith("1");
+    }
+
+    @Test
+    void handingInTheSameCodeAgainDoesNotMakeItLate() {
+        files.put("lindaya_1001_1_a.zip", archive("same"));
+        files.put("lindaya_LATE_1001_2_a-1.zip", archive("same"));
+        assertThat(only().arrival().markedLate()).isFalse();
+    }
+
+    @Test
+    void aFormatThatCannotBeOpenedIsNamed() {
+        files.put("lindaya_1001_2_lab1.rar", bytes("Rar!\u001a\u0007"));
+        assertThat(only().problem()).contains("lindaya_1001_2_lab1.rar", "but rar");
+        add("lindaya_1001_1_lab1.zip");
+        assertThat(only().arrival().remarks())
+                .singleElement()
+                .asString()
+                .startsWith("lindaya_1001_2_lab1.rar was not graded");
+    }
+
+    @Test
+    void gradescopeSakaiAndBlackboardNameStudentsAndTimesInOtherFiles() {
+        add(
+                "assignment_1_export/submission_1002/Node.java",
+                "Lab/Ames, Ada(aa)/Submission attachment(s)/a.zip",
+                "L_x9_attempt_2027-03-01-09-00-00_a.zip");
+        files.put("Lab/Ames, Ada(aa)/timestamp.txt", bytes("20270301101500123"));
+        files.put("L_x9_attempt_2027-03-01-09-00-00.txt", bytes("Name: José García (x9)\nAssignment: L"));
+        files.put("assignment_1_export/submission_metadata.yml", bytes("""
+                ---
+                submission_1002:
+                  :submitters:
+                  - :name: Somebody
+                    :sid: '0020270001'
+                  - :name: Daya Lin
+                    :sid:
+                    :email: other@example.edu
+                  :created_at: 2027-03-01 23:30:00.123456000 -08:00
+                """));
+        assertThat(read().handIns().stream()
+                        .map(handIn -> handIn.names() + " " + handIn.arrival().time()))
+                .containsExactly(
+                        "[1001, 0020270001] 2027-03-02T07:30:00Z",
+                        "[1002] 2027-03-01T09:00:00",
+                        "[1005, 1006] 2027-03-01T10:15:00Z");
+    }
+
+    @Test
+    void archivesOfSectionsWithNamesInGbkAreOpened() throws IOException {
+        Charset gbk = Charset.forName("GBK");
+        byte[] student = zip(Map.of("作业.doc", bytes(""), "附件/lab1.zip", archive("deep")), gbk);
+        byte[] section = zip(Map.of("计算机学院-王小明.zip", student, "计算机学院-李华.zip", archive("")), gbk);
+        Intake intake = read(Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk)));
+        assertThat(intake.handIns())
+                .extracting(HandIn::names)
+                .containsExactly(List.of("0020270001"), List.of("0020270002"));
+        assertThat(code(intake.handIns().get(0), "Node")).endsWith("deep");
+    }
+
+    @Test
+    void aDownloadThatClaimsGigabytesIsRefusedBeforeItIsUnpacked() throws IOException {
+        ByteBuffer zip = ByteBuffer.wrap(zip(Map.of("1001.zip", new byte[1]))).order(ByteOrder.LITTLE_ENDIAN);
+        int directory = zip.getInt(zip.limit() - 6);
+        Path file = Files.write(
+                folder.resolve("all.zip"),
+                zip.putInt(directory + 24, 2_000_000_000).array());
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("unpacks to more than 1000 MB");
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.mutants.PatchRepository.Entry;
+import io.multiraft.grader.run.RunOutcome;
+import io.multiraft.grader.run.RunRequest;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.testing.PatchFixture;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Correct variants pass runs with situations that only few seeds produce. */
+class RareRunsTest {
+    private static final Path HOME = PatchFixture.home();
+
+    @Test
+    void aFollowerMayCrashBetweenACompactionAndItsReply() throws Exception {
+        RunOutcome outcome = run("only-voter-leads-at-once", "preVoteUnderRandomFaults", 93747774690626L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @Test
+    void aClientThatWaitsForAConfigurationIsNotIdle() throws Exception {
+        RunOutcome outcome =
+                run("client-backoff-grows", "aClientFindsTheRightGroupInEveryOrderOfEvents", 148636692173322L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @Test
+    void aLeaderThatStartsOverAfterEachHeartbeatGetsConflictHints() throws Exception {
+        RunOutcome outcome =
+                run("one-request-at-a-time", "aServerFollowsFigure2WhenItReplicatesEntries", 230484070011227L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
+        Entry entry = new PatchRepository(HOME.resolve("grader/src/test/variants"))
+                .select(List.of(variant))
+                .get(0);
+        PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
+        try (PatchRunner runner = new PatchRunner(HOME, 1, 0, 1)) {
+            TestCase test = runner.tests(entry, patch).stream()
+                    .filter(each -> each.name().equals(testName))
+                    .findFirst()
+                    .orElseThrow();
+            return runner.workers()
+                    .execute(new RunRequest.Runs(test.method(), runner.compile(entry, patch), List.of(seed)));
+        }
+    }
+}
