@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 final class PageServer implements AutoCloseable {
     static final int MAX_BODY_BYTES = 64 << 10;
 
+    private static final int MAX_HEAD_BYTES = 64 << 10;
+    private static final int HTTP_HEADERS_TOO_LARGE = 431;
+    private static final List<String> READING_METHODS = List.of("GET", "HEAD");
     private static final String HOST = "127.0.0.1";
     private static final int TOKEN_BYTES = 16;
 
@@ -110,21 +113,47 @@ final class PageServer implements AutoCloseable {
 
     private Response respond(HttpExchange exchange, Supplier<?> view, Function<Action, ActionResult> actions)
             throws IOException {
-        String method = exchange.getRequestMethod();
         String path = String.valueOf(exchange.getRequestURI().getRawPath());
         if (!isFromOwnPage(exchange.getRequestHeaders())) {
             return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.foreign-request"));
         } else if (path.startsWith("/api/") && !hasToken(exchange.getRequestHeaders())) {
             return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.wrong-token"));
-        } else if (method.equals("GET") && path.equals("/api/view")) {
-            return Response.json(HttpURLConnection.HTTP_OK, view.get());
-        } else if (method.equals("POST") && path.equals("/api/action")) {
-            return perform(exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1), actions);
+        } else if (headBytes(exchange) > MAX_HEAD_BYTES) {
+            return Response.refusal(HTTP_HEADERS_TOO_LARGE, Text.of("clusterpage.headers-too-large", MAX_HEAD_BYTES));
+        }
+        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
+        if (body.length > MAX_BODY_BYTES) {
+            return Response.refusal(
+                    HttpURLConnection.HTTP_ENTITY_TOO_LARGE, Text.of("clusterpage.too-large", MAX_BODY_BYTES));
+        } else if (path.equals("/api/view")) {
+            return ifAllowed(exchange, READING_METHODS, () -> Response.json(HttpURLConnection.HTTP_OK, view.get()));
+        } else if (path.equals("/api/action")) {
+            return ifAllowed(exchange, List.of("POST"), () -> perform(body, actions));
         }
         return Assets.find(path)
-                .filter(asset -> method.equals("GET"))
-                .map(asset -> new Response(HttpURLConnection.HTTP_OK, asset.contentType(), asset.content()))
+                .map(asset -> ifAllowed(
+                        exchange,
+                        READING_METHODS,
+                        () -> new Response(HttpURLConnection.HTTP_OK, asset.contentType(), asset.content())))
                 .orElseGet(() -> Response.refusal(HttpURLConnection.HTTP_NOT_FOUND, Text.of("clusterpage.not-found")));
+    }
+
+    /** The size of the address and the headers of a request. */
+    private static int headBytes(HttpExchange exchange) {
+        return exchange.getRequestURI().toString().length()
+                + exchange.getRequestHeaders().entrySet().stream()
+                        .flatMapToInt(header -> header.getValue().stream()
+                                .mapToInt(value -> header.getKey().length() + value.length()))
+                        .sum();
+    }
+
+    private static Response ifAllowed(HttpExchange exchange, List<String> methods, Supplier<Response> response) {
+        if (methods.contains(exchange.getRequestMethod())) {
+            return response.get();
+        }
+        String allowed = String.join(", ", methods);
+        exchange.getResponseHeaders().set("Allow", allowed);
+        return Response.refusal(HttpURLConnection.HTTP_BAD_METHOD, Text.of("clusterpage.wrong-method", allowed));
     }
 
     /** Browsers leave out the default port of HTTP, and the origin of a GET request of the page itself. */
@@ -144,10 +173,6 @@ final class PageServer implements AutoCloseable {
     }
 
     private Response perform(byte[] body, Function<Action, ActionResult> actions) {
-        if (body.length > MAX_BODY_BYTES) {
-            return Response.refusal(
-                    HttpURLConnection.HTTP_ENTITY_TOO_LARGE, Text.of("clusterpage.too-large", MAX_BODY_BYTES));
-        }
         Optional<Action> action = Action.parse(body);
         if (action.isEmpty()) {
             return Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("clusterpage.no-action"));
@@ -169,11 +194,12 @@ final class PageServer implements AutoCloseable {
     private static void send(HttpExchange exchange, Response response) throws IOException {
         HEADERS.forEach(exchange.getResponseHeaders()::set);
         exchange.getResponseHeaders().set("Content-Type", response.contentType() + "; charset=utf-8");
+        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         if (exchange.getRequestMethod().equals("HEAD")) {
+            exchange.getResponseHeaders().set("Content-Length", Integer.toString(body.length));
             exchange.sendResponseHeaders(response.status(), -1);
             return;
         }
-        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(response.status(), body.length);
         exchange.getResponseBody().write(body);
     }

@@ -146,7 +146,7 @@ class PageServerTest {
                 "/Assets.class",
                 "/index.html",
                 "/page/src/main/resources/io/multiraft/grader/timeline/run.js",
-                "/api/action"
+                "/api/other"
             })
     void onlyTheFilesOfThePageAreServed(String path) throws IOException {
         assertThat(get(path)).startsWith("HTTP/1.1 404");
@@ -201,5 +201,32 @@ class PageServerTest {
         for (Socket socket : waiting) {
             assertThat(replyOf(socket)).startsWith("HTTP/1.1 200");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/api/view", "/missing"})
+    void headGetsTheHeadersOfGet(String path) throws IOException {
+        String full = get(path).replaceAll("Date: .*", "Date");
+
+        assertThat(replyOf(open("HEAD", path, "")).replaceAll("Date: .*", "Date"))
+                .isEqualTo(full.substring(0, full.indexOf("\r\n\r\n") + 4));
+    }
+
+    @Test
+    void theReplyToAWrongMethodNamesTheRightOnes() throws IOException {
+        assertThat(replyOf(open("DELETE", "/", ""))).startsWith("HTTP/1.1 405").contains("Allow: GET, HEAD");
+        assertThat(replyOf(open("GET", "/api/action", CRASH)))
+                .startsWith("HTTP/1.1 405")
+                .contains("Allow: POST");
+        assertThat(performed).isEmpty();
+    }
+
+    @Test
+    void theSizeLimitHoldsForEachPartOfARequest() throws IOException {
+        String padding = "0".repeat(PageServer.MAX_BODY_BYTES + 1);
+        assertThat(replyOf(open("GET", "/", padding))).startsWith("HTTP/1.1 413");
+        assertThat(get("/?" + padding)).startsWith("HTTP/1.1 431");
+        headers.put("X-Padding", padding);
+        assertThat(get("/")).startsWith("HTTP/1.1 431");
     }
 }
