@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,10 @@ import java.util.stream.Stream;
 final class DataDirectory implements AutoCloseable {
     /** Name of the directory of LevelDB. */
     static final String DATABASE = "db";
+
+    /** Hidden files, and what operating systems put into a new volume or a folder that somebody has looked at. */
+    private static final Pattern SYSTEM_FILE = Pattern.compile(
+            "(?i)\\..*|lost\\+found|System Volume Information|\\$RECYCLE\\.BIN|Thumbs\\.db|desktop\\.ini|@eaDir|#recycle");
 
     /**
      * The open lock files of this process, by the real path of their directory. Such a file must not be opened again:
@@ -157,6 +162,7 @@ final class DataDirectory implements AutoCloseable {
         try (Stream<Path> files = Files.list(path)) {
             List<String> foreign = files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.equals("LOCK") && !name.equals(FormatFile.TEMPORARY_NAME))
+                    .filter(name -> !SYSTEM_FILE.matcher(name).matches())
                     .sorted()
                     .toList();
             if (!foreign.isEmpty()) {

@@ -33,6 +33,13 @@ public interface DurableStorage extends Storage, AutoCloseable {
     void commit();
 
     /**
+     * Begins to free the disk space of deleted records. Called every few seconds, because no further commit may come.
+     *
+     * @throws StorageException like {@link #commit}
+     */
+    default void reclaimSpace() {}
+
+    /**
      * Closes the storage with all its cursors and views, which must not be used any more. Uncommitted writes are lost.
      * Does nothing if the storage is already closed.
      */

@@ -41,10 +41,14 @@ final class FreeSpace {
         if (free >= neededFor(MAX_COMPACTION_BYTES) || directory.toFile().getTotalSpace() == 0) {
             return Optional.empty();
         }
-        File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
-        long needed = neededFor(
-                files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum());
+        long needed = neededFor(databaseBytes(directory));
         return free < needed ? Optional.of(new DiskFullException(directory, free, needed)) : Optional.empty();
+    }
+
+    /** The size of LevelDB's files in a data directory. */
+    static long databaseBytes(Path directory) {
+        File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
+        return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
     }
 
     private static long neededFor(long databaseBytes) {

@@ -26,7 +26,10 @@ import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteBatch;
 import org.iq80.leveldb.WriteOptions;
+import org.iq80.leveldb.impl.DbConstants;
+import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.impl.Iq80DBFactory;
+import org.iq80.leveldb.util.Slice;
 
 /**
  * Guards all access to one LevelDB. The native LevelDB crashes the whole process if a database, an iterator or a
@@ -134,6 +137,37 @@ final class LevelDb implements AutoCloseable {
             batch.put(key.bytes(), value.get().toByteArray());
         } else {
             batch.delete(key.bytes());
+        }
+    }
+
+    boolean hasSnapshots() {
+        return !openSnapshots.isEmpty();
+    }
+
+    /** Rewrites the tables that contain keys of {@code range}, without their deleted records. */
+    void compact(KeyRange range) {
+        withLock("cannot compact LevelDB", () -> {
+            if (db instanceof DbImpl pureJava) {
+                compactLevels(pureJava, range);
+            } else {
+                db.compactRange(range.first().bytes(), range.endExclusive().bytes());
+            }
+            return true;
+        });
+    }
+
+    /**
+     * The pure-Java LevelDB compacts only single levels. The tables of level 0 overlap, so all of them must be compacted
+     * together: an older one that stayed would hide newer records.
+     */
+    private static void compactLevels(DbImpl db, KeyRange range) {
+        db.flushMemTable();
+        for (int level = 0; level < DbConstants.NUM_LEVELS - 1; level++) {
+            KeyRange keys = level == 0 ? KeyRange.ALL : range;
+            db.compactRange(
+                    level,
+                    new Slice(keys.first().bytes()),
+                    new Slice(keys.endExclusive().bytes()));
         }
     }
 

@@ -79,6 +79,7 @@ public final class LevelDbStorage implements DurableStorage {
     private final WriteAheadLog log;
     private final Limits limits;
     private final Background background;
+    private final SpaceReclaimer reclaimer;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
 
     private Memtable memtable;
@@ -116,6 +117,7 @@ public final class LevelDbStorage implements DurableStorage {
         this.memtable = recovered;
         this.limits = limits;
         this.background = background;
+        this.reclaimer = new SpaceReclaimer(db, directory, limits);
         loadKeyspaceNumbers();
         startFlush();
     }
@@ -215,6 +217,10 @@ public final class LevelDbStorage implements DurableStorage {
         if (state == LevelDbFileChecker.DatabaseState.JAVA_ONLY && !(factory instanceof Iq80DBFactory)) {
             warnings.accept(directory.path() + " can only be opened by the pure-Java LevelDB, which has compacted it:"
                     + " using it instead of the faster native one");
+            compatibleFactory = Iq80DBFactory.factory;
+        } else if (!(factory instanceof Iq80DBFactory) && !NativeLibrary.canOpen(directory.databasePath())) {
+            warnings.accept("the native LevelDB cannot open " + directory.path()
+                    + " because of a character in its path: using the slower pure-Java LevelDB");
             compatibleFactory = Iq80DBFactory.factory;
         }
         return LevelDb.open(
@@ -424,6 +430,17 @@ public final class LevelDbStorage implements DurableStorage {
         }
     }
 
+    @Override
+    public void reclaimSpace() {
+        if (flush.isDone()
+                && uncommittedChanges.size() == 0
+                && log.isNextSegmentReady()
+                && (memtable.hasDeletions() || (reclaimer.hasWork() && !db.hasSnapshots()))) {
+            log.startSegment();
+            startFlush();
+        }
+    }
+
     private boolean isFlushOverdue() {
         return unflushedBytes() >= 2 * limits.flushBytes();
     }
@@ -455,8 +472,10 @@ public final class LevelDbStorage implements DurableStorage {
         flushThrottle = throttle;
         flush = CompletableFuture.runAsync(
                 () -> {
-                    new MemtableFlush(db, directory, limits.batchBytes(), throttle).write(flushed, checkpoint);
+                    new MemtableFlush(db, directory, limits.batchBytes(), throttle, reclaimer)
+                            .write(flushed, checkpoint);
                     log.removeBefore(checkpoint, throttle);
+                    reclaimer.run(throttle);
                 },
                 background.flushes());
     }

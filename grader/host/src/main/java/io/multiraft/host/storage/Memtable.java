@@ -25,10 +25,12 @@ final class Memtable {
 
     private final RangeSet<PhysicalKey> deletedRanges = TreeRangeSet.create();
     private long memoryBytes;
+    private boolean hasDeletedKeys;
 
     /** Adds a put, or a delete if {@code value} is empty. */
     void set(PhysicalKey key, Optional<ByteString> value) {
         Optional<ByteString> replaced = entries.put(key, value);
+        hasDeletedKeys |= value.isEmpty();
         memoryBytes += sizeOf(key, value) - (replaced == null ? 0 : sizeOf(key, replaced));
     }
 
@@ -66,6 +68,10 @@ final class Memtable {
     /** The end of the deleted range that contains {@code key}; empty if there is none. */
     Optional<PhysicalKey> endOfDeletedRange(PhysicalKey key) {
         return Optional.ofNullable(deletedRanges.rangeContaining(key)).map(Range::upperEndpoint);
+    }
+
+    boolean hasDeletions() {
+        return hasDeletedKeys || hasDeletedRanges();
     }
 
     boolean hasDeletedRanges() {

@@ -23,14 +23,16 @@ final class MemtableFlush {
     private final DataDirectory directory;
     private final int maxBatchBytes;
     private final Throttle throttle;
+    private final SpaceReclaimer reclaimer;
     private final Map<PhysicalKey, Optional<ByteString>> batch = new LinkedHashMap<>();
     private long batchBytes;
 
-    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes, Throttle throttle) {
+    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes, Throttle throttle, SpaceReclaimer reclaimer) {
         this.db = db;
         this.directory = directory;
         this.maxBatchBytes = maxBatchBytes;
         this.throttle = throttle;
+        this.reclaimer = reclaimer;
     }
 
     /**
@@ -39,7 +41,13 @@ final class MemtableFlush {
      */
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
-        memtable.entries().forEach(this::add);
+        memtable.entries().forEach((key, value) -> {
+            if (value.isPresent()) {
+                add(key, value);
+            } else {
+                db.get(key).ifPresent(stored -> delete(key, stored));
+            }
+        });
         writeBatchWithCheckpoint(checkpoint);
         // The caller removes the obsolete segments next, so this flush must be completely durable. But when LevelDB is
         // opened after a crash, it can silently drop a damaged last batch. So the last batch must not
@@ -57,8 +65,14 @@ final class MemtableFlush {
         try (LevelDb.RangeIterator stored = db.iterate(range)) {
             Stream.generate(stored::next)
                     .takeWhile(Optional::isPresent)
-                    .forEach(record -> add(record.orElseThrow().key(), Optional.empty()));
+                    .map(Optional::orElseThrow)
+                    .forEach(record -> delete(record.key(), record.value()));
         }
+    }
+
+    private void delete(PhysicalKey key, ByteString storedValue) {
+        reclaimer.recordDeletion(key, storedValue);
+        add(key, Optional.empty());
     }
 
     private void add(PhysicalKey key, Optional<ByteString> value) {

@@ -51,6 +51,15 @@ final class NativeLibrary {
         }
     }
 
+    /**
+     * Whether the native LevelDB would find {@code folder}. It gets the real path in JNI's modified UTF-8, which differs
+     * from UTF-8 beyond U+FFFF, and from other encodings of file names beyond ASCII.
+     */
+    static boolean canOpen(Path folder) throws IOException {
+        int highest = "UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding")) ? 0xffff : 0x7f;
+        return folder.toRealPath().toString().codePoints().allMatch(character -> character <= highest);
+    }
+
     /** Windows cannot remove a library that is loaded, so there the next process does it. */
     private static void removeFoldersOfEndedProcesses(File parent) {
         for (File folder : filesIn(parent)) {

@@ -45,6 +45,11 @@ public final class RateLimitedStorage extends ForwardingStorage implements Durab
     }
 
     @Override
+    public void reclaimSpace() {
+        storage.reclaimSpace();
+    }
+
+    @Override
     public void close() {
         storage.close();
     }
