@@ -63,6 +63,7 @@
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <javaparser.version>3.28.2</javaparser.version>
     <pcollections.version>4.0.2</pcollections.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb.version>0.12</leveldb.version>
     <snappy.version>0.4</snappy.version>

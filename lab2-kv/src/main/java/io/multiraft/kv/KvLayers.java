@@ -2,10 +2,14 @@
 package io.multiraft.kv;
 
 import io.grpc.ServiceDescriptor;
+import io.grpc.StatusException;
+import io.multiraft.host.RequestRules;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.host.transport.Caller;
+import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftFactory;
@@ -39,6 +43,13 @@ public record KvLayers(RaftFactory raft, ServiceFactory service, KvStoreFactory 
         KvServer server =
                 new KvServer(service.create(access, position.membersWithSelf(), store.create(limits), options));
         NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(position.id()));
-        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status);
+        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)
+                .withRules(RequestRules.NONE.with(KvServiceGrpc.getDoCommandMethod(), KvLayers::admitCommand));
+    }
+
+    /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
+    private static KvRequest admitCommand(KvRequest request, Caller caller) throws StatusException {
+        RequestRules.requireCommand(request.hasCommand(), request.getSequence());
+        return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 }

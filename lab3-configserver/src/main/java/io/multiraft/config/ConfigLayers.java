@@ -2,11 +2,16 @@
 package io.multiraft.config;
 
 import io.grpc.ServiceDescriptor;
+import io.grpc.StatusException;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.host.RequestRules;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.host.transport.Caller;
 import io.multiraft.node.Address;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -40,6 +45,15 @@ public record ConfigLayers(RaftFactory raft, ServiceFactory service, ConfigFacto
         ConfigServer server = new ConfigServer(
                 service.create(access, position.membersWithSelf(), config.create(nBuckets), options), nBuckets);
         NodeIdentity identity = new NodeIdentity(KIND, Integer.toString(position.id()));
-        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status);
+        return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)
+                .withRules(RequestRules.NONE.with(ConfigServiceGrpc.getDoCommandMethod(), ConfigLayers::admitCommand));
+    }
+
+    /** Clients without an id get no session. In a shared one, the command of one would pass for a retry of another. */
+    private static ConfigRequest admitCommand(ConfigRequest request, Caller caller) throws StatusException {
+        RequestRules.requireCommand(
+                request.getCommand().getCommandCase() != ConfigCommand.CommandCase.COMMAND_NOT_SET,
+                request.getSequence());
+        return request.getClientId() == 0 ? request.toBuilder().clearSequence().build() : request;
     }
 }

@@ -50,6 +50,7 @@ public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFacto
         ShardServer server = new ShardServer(layers, gid, position.membersWithSelf(), configClient, options);
         NodeIdentity identity = new NodeIdentity(KIND, gid + "-" + position.id());
         return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)
+                .withRules(ShardRequestRules.ALL)
                 .withConfigLink(link);
     }
 }

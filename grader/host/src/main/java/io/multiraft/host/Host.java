@@ -2,6 +2,7 @@
 package io.multiraft.host;
 
 import com.google.protobuf.ByteString;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.transport.ConnectionGuard;
@@ -52,6 +53,7 @@ public final class Host implements AutoCloseable {
     private final Transport transport;
     private final Address address;
     private final Address listenAddress;
+    private final OutputBuffer output;
     private final NodeLoop nodeLoop;
     private final StartGate startGate;
     private final Optional<Membership> membership;
@@ -78,8 +80,8 @@ public final class Host implements AutoCloseable {
                 new IncomingMessages(),
                 membership.isPresent() ? membership.get() : ConnectionGuard.OPEN);
         membership.ifPresent(each -> each.attach(transport, eventLoop, cause -> fail("the check of its peers", cause)));
-        OutputBuffer output = new OutputBuffer(transport, config.limits().maxPendingRequests());
-        this.nodeLoop = new NodeLoop(eventLoop, storage, output, config.limits(), this::emitTrace, this::fail);
+        this.output = new OutputBuffer(transport, config.limits().maxPendingRequests());
+        this.nodeLoop = new NodeLoop(eventLoop, storage, output, config.limits(), new LoopEvents(), this::fail);
         try {
             this.listenAddress = config.isServer() ? transport.serve(config.services()) : config.self();
             this.address = config.routes().listen().isPresent() ? config.self() : listenAddress;
@@ -130,6 +132,11 @@ public final class Host implements AutoCloseable {
      * @throws IllegalStateException if the node was started before
      */
     public CompletableFuture<Void> start(NodeRuntime.NodeFactory nodeFactory) {
+        return start(nodeFactory, RequestRules.NONE);
+    }
+
+    /** Like {@link #start(NodeRuntime.NodeFactory)}; the node gets only the requests that {@code rules} admit. */
+    public CompletableFuture<Void> start(NodeRuntime.NodeFactory nodeFactory, RequestRules rules) {
         if (!started.compareAndSet(false, true)) {
             throw new IllegalStateException(address + " has already been started");
         }
@@ -138,7 +145,9 @@ public final class Host implements AutoCloseable {
         Runnable startWhenPeersAreConnected = () -> {
             // A separate task, because the gate may open inside a gRPC callback.
             startGate.whenOpen(() -> eventLoop.execute(() -> {
-                nodeLoop.start(() -> new NodeRuntime(address, nodeFactory, storage, random));
+                reportServing();
+                nodeLoop.start(() -> new RequestFilter(
+                        rules, output, nodeFactory, filtered -> new NodeRuntime(address, filtered, storage, random)));
                 done.complete(null); // no effect if it has already failed
             }));
             config.peers().forEach(transport::connect);
@@ -151,6 +160,23 @@ public final class Host implements AutoCloseable {
                 () -> membership.ifPresentOrElse(
                         each -> each.start(startWhenPeersAreConnected), startWhenPeersAreConnected));
         return done;
+    }
+
+    private void reportServing() {
+        if (config.isServer()) {
+            setServing(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, true);
+            if (membership.isEmpty()) {
+                config.services().forEach(service -> setServing(service.getName(), true));
+            }
+        }
+    }
+
+    /**
+     * Sets what gRPC's health service says about one of the node's services. Those of a member of a group are not serving
+     * until this is called. Only the node's own thread may call it.
+     */
+    public void setServing(String service, boolean isServing) {
+        transport.setServing(service, isServing);
     }
 
     /**
@@ -280,8 +306,21 @@ public final class Host implements AutoCloseable {
         }
     }
 
-    private void emitTrace(long nowMicros, TraceEvent event) {
-        config.listener().traceEmitted(address, nowMicros, event);
+    private final class LoopEvents implements NodeLoop.Listener {
+        @Override
+        public void traceEmitted(long nowMicros, TraceEvent event) {
+            config.listener().traceEmitted(address, nowMicros, event);
+        }
+
+        @Override
+        public void synced(long nanos) {
+            config.listener().synced(address, nanos);
+        }
+
+        @Override
+        public void repliesSent() {
+            config.listener().repliesSent(address);
+        }
     }
 
     /** Passes messages from the transport to the node's event loop. */

@@ -32,4 +32,10 @@ public interface HostListener {
      * @param method full name of the gRPC method; {@code reply} if a reply was dropped
      */
     default void messageDropped(Address node, Address peer, String method, String reason) {}
+
+    /** The writes of a batch of events are on disk, which has taken {@code nanos}. */
+    default void synced(Address node, long nanos) {}
+
+    /** All replies that the node has produced so far have been passed to the network. */
+    default void repliesSent(Address node) {}
 }

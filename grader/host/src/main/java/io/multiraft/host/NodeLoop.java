@@ -45,11 +45,13 @@ final class NodeLoop {
      */
     private static final long GRACE_MICROS = 50_000;
 
+    private static final long RECLAIM_INTERVAL_MICROS = 5_000_000;
+
     private final EventLoop eventLoop;
     private final DurableStorage storage;
     private final OutputBuffer output;
     private final HostLimits limits;
-    private final TraceListener listener;
+    private final Listener listener;
     private final BiConsumer<String, Throwable> onFailure;
     private final long bootNanos = System.nanoTime();
 
@@ -75,8 +77,12 @@ final class NodeLoop {
     /** An event that the node has not handled yet; {@code bytes} is the size of its message. */
     private record QueuedEvent(int bytes, long queuedNanos, Runnable handler) {}
 
-    /** Receives the node's trace events. */
-    interface TraceListener {
+    /** The part of {@link HostListener} that the loop calls. */
+    interface Listener {
+        void synced(long nanos);
+
+        void repliesSent();
+
         /** The node emitted {@code event} at {@code nowMicros} of its clock. */
         void traceEmitted(long nowMicros, TraceEvent event);
     }
@@ -92,7 +98,7 @@ final class NodeLoop {
             DurableStorage storage,
             OutputBuffer output,
             HostLimits limits,
-            TraceListener listener,
+            Listener listener,
             BiConsumer<String, Throwable> onFailure) {
         this.eventLoop = eventLoop;
         this.storage = storage;
@@ -120,6 +126,20 @@ final class NodeLoop {
         }
         deliver(new NodeEvent.Start());
         finishBatch();
+        scheduleReclaim();
+    }
+
+    private void scheduleReclaim() {
+        if (!stopped) {
+            schedule(this::reclaimSpace, RECLAIM_INTERVAL_MICROS);
+        }
+    }
+
+    private void reclaimSpace() {
+        if (!stopped) {
+            storage.reclaimSpace();
+            scheduleReclaim();
+        }
     }
 
     /** Queues a request from another node or a client. */
@@ -282,6 +302,7 @@ final class NodeLoop {
         }
         long startNanos = stageLatencies.start();
         output.release();
+        listener.repliesSent();
         stageLatencies.stop(Stage.SEND, startNanos);
         if (nowMicros() - batchStartMicros > STALL_MICROS) {
             timerCutoffMicros = batchStartMicros;
@@ -301,8 +322,9 @@ final class NodeLoop {
     /** Commits all outstanding writes. Returns false if this fails; the node has then failed, too. */
     private boolean tryCommit() {
         try {
-            long startNanos = stageLatencies.start();
+            long startNanos = System.nanoTime();
             storage.commit();
+            listener.synced(System.nanoTime() - startNanos);
             stageLatencies.stop(Stage.SYNC, startNanos);
             commitDueMicros = Long.MAX_VALUE;
             return true;

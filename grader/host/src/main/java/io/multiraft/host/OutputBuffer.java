@@ -2,6 +2,8 @@
 package io.multiraft.host;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.multiraft.host.transport.Caller;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.port.NodeEffect;
@@ -47,6 +49,16 @@ final class OutputBuffer {
     long register(CompletableFuture<ByteString> result) {
         pendingTasks.put(++lastId, result);
         return lastId;
+    }
+
+    /** Who has sent a request that has just been registered. */
+    Caller callerOf(long requestId) {
+        return pendingRequests.get(requestId).caller();
+    }
+
+    /** Refuses a request that has just been registered. A refusal depends on no write, so it is not held back. */
+    void refuse(long requestId, Status status) {
+        pendingRequests.remove(requestId).refuse(status);
     }
 
     /** Adds an effect, which stays in the buffer until it is released. */

@@ -63,9 +63,14 @@ class HostCallsTest extends HostTestBase {
     }
 
     @Test
-    void aCallWithoutAReplyFailsAtItsDeadline() {
+    void aCallWithoutAReplyFailsAtItsDeadline() throws Exception {
+        Host silent = start(
+                serverConfig(),
+                new VolatileStorage(),
+                (context, services) ->
+                        services.handleAsync(RaftServiceGrpc.getAppendEntriesMethod(), (request, reply) -> {}));
         RaftServiceGrpc.RaftServiceBlockingStub stub =
-                RaftServiceGrpc.newBlockingStub(channelTo(startAdder())).withDeadlineAfter(Duration.ofMillis(100));
+                RaftServiceGrpc.newBlockingStub(channelTo(silent)).withDeadlineAfter(Duration.ofMillis(100));
         assertThatThrownBy(() -> stub.appendEntries(AppendEntriesRequest.getDefaultInstance()))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("DEADLINE_EXCEEDED");

@@ -65,6 +65,9 @@ final class ClusterUpCommand extends Subcommand {
     @Option(names = "--no-page")
     private boolean noPage;
 
+    @Option(names = "--metrics-port", paramLabel = "N")
+    private Integer metricsPort;
+
     @Option(names = "--raft-only")
     private boolean raftOnly;
 
@@ -85,6 +88,10 @@ final class ClusterUpCommand extends Subcommand {
                 err(),
                 trace,
                 server -> page.map(each -> each.instrument(server)).orElse(server));
+        if (metricsPort != null) {
+            foreground.serveMetrics(
+                    cluster.groups().get(cluster.groups().firstKey()).get(0), metricsPort);
+        }
         cluster.open(code, foreground, parsedRoutes);
         if (foreground.start() && cluster.canRun(foreground)) {
             if (cluster.isSharded()) {

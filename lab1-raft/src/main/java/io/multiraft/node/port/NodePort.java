@@ -14,7 +14,7 @@ public interface NodePort {
      * @return the node's effects, in order. The caller sends messages only when the event's durable writes are on disk,
      *     except for a {@link NodeEffect.Call} with {@code beforeFsync}
      * @throws RuntimeException any exception or {@link Error} of the node's code; after that, the node counts as
-     *     crashed and must not be called again
+     *     crashed and must not be called again. This does not hold for a {@link MalformedMessageException}
      */
     List<NodeEffect> deliver(NodeEvent event, long nowMicros);
 }

@@ -150,7 +150,7 @@ public final class NodeRuntime implements NodePort {
         try {
             return (M) prototype.getParserForType().parseFrom(payload);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException(
+            throw new MalformedMessageException(
                     "cannot parse a " + prototype.getClass().getSimpleName(), e);
         }
     }

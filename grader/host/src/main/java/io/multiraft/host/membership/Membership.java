@@ -13,6 +13,7 @@ import io.multiraft.host.rpc.MembershipServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.IdentityRecord;
+import io.multiraft.host.transport.Caller;
 import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.node.Address;
@@ -222,6 +223,14 @@ public final class Membership implements ConnectionGuard {
         return getUnlessClosed(
                         () -> greeting.map(member::accepts).orElseGet(() -> member.acceptsAnonymous(from.text())))
                 .orElse(false);
+    }
+
+    @Override
+    public Caller identify(Address from, Optional<Greeting> greeting) {
+        if (greeting.isEmpty()) {
+            return member.isPeer(from.text()) ? Caller.MEMBER : Caller.CLIENT;
+        }
+        return greeting.get().getIdentity().getGroup().equals(options.group()) ? Caller.MEMBER : Caller.OTHER_GROUP;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.grpc.ServiceDescriptor;
 import io.multiraft.host.Host;
 import io.multiraft.host.HostConfig;
 import io.multiraft.host.HostListener;
+import io.multiraft.host.RequestRules;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.GroupServiceGrpc;
@@ -32,10 +33,12 @@ import java.util.function.Consumer;
 public final class Server implements AutoCloseable {
     private final Host host;
     private final Node node;
+    private final RequestRules rules;
 
-    private Server(Host host, Node node) {
+    private Server(Host host, Node node, RequestRules rules) {
         this.host = host;
         this.node = node;
+        this.rules = rules;
     }
 
     /**
@@ -73,9 +76,12 @@ public final class Server implements AutoCloseable {
                 .withPeers(membership.peersAtStart());
         long diskRate = definition.diskBytesPerSecond();
         Host host = Host.open(config, diskRate > 0 ? new RateLimitedStorage(storage, diskRate) : storage, membership);
-        Node member = new GroupMemberNode(definition, membership, warnings);
+        HealthReportingNode member = new HealthReportingNode(
+                new GroupMemberNode(definition, membership, warnings), definition, membership, host);
         return new Server(
-                host, new StatusReportingNode(member, definition, dataDirectory, host.stageLatencies(), membership));
+                host,
+                new StatusReportingNode(member, definition, dataDirectory, host.stageLatencies(), membership),
+                new GroupRequestRules(definition, member::recordRequestOfLeader).all());
     }
 
     /**
@@ -86,7 +92,7 @@ public final class Server implements AutoCloseable {
      *     has then stopped
      */
     public CompletableFuture<StatusReply> start() {
-        return host.start(report -> node).thenCompose(started -> status());
+        return host.start(report -> node, rules).thenCompose(started -> status());
     }
 
     /** The current status. Fails if the server has stopped, or stops before it replies. */

@@ -2,6 +2,7 @@
 package io.multiraft.host.server;
 
 import io.grpc.ServiceDescriptor;
+import io.multiraft.host.RequestRules;
 import io.multiraft.host.membership.ConfigLink;
 import io.multiraft.host.membership.MemberOptions;
 import io.multiraft.host.storage.NodeIdentity;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param firstStart whether the user has stated that the server has never been a member of its group
  * @param diskBytesPerSecond a limit on the rate at which the server writes, for experiments; 0 for no limit
  * @param raft reaches the node's Raft; without it, the leadership cannot be transferred and the members cannot change
+ * @param rules what the server demands of requests to the services of its lab
  */
 public record ServerDefinition(
         NodeIdentity identity,
@@ -39,11 +41,38 @@ public record ServerDefinition(
         Optional<ConfigLink> configLink,
         boolean firstStart,
         long diskBytesPerSecond,
-        Optional<RaftAccess> raft) {
+        Optional<RaftAccess> raft,
+        RequestRules rules) {
 
     public ServerDefinition {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
+    }
+
+    /** Defines a server without rules of its own. */
+    public ServerDefinition(
+            NodeIdentity identity,
+            Address address,
+            Set<Address> peers,
+            List<ServiceDescriptor> services,
+            Node node,
+            Supplier<RaftStatus> status,
+            Optional<ConfigLink> configLink,
+            boolean firstStart,
+            long diskBytesPerSecond,
+            Optional<RaftAccess> raft) {
+        this(
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                raft,
+                RequestRules.NONE);
     }
 
     /** Defines a server whose disk has no limit, and whose Raft the host cannot reach. */
@@ -82,25 +111,62 @@ public record ServerDefinition(
                 Optional.of(link),
                 firstStart,
                 diskBytesPerSecond,
-                raft);
+                raft,
+                rules);
     }
 
     /** A copy with another value of {@link #firstStart}. */
     public ServerDefinition withFirstStart(boolean isFirstStart) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, configLink, isFirstStart, diskBytesPerSecond, raft);
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                isFirstStart,
+                diskBytesPerSecond,
+                raft,
+                rules);
     }
 
     /** A copy with another value of {@link #diskBytesPerSecond}. */
     public ServerDefinition withDiskRate(long bytesPerSecond) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond, raft);
+                identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond, raft, rules);
     }
 
     /** A copy with another node, usually one that wraps {@link #node}. */
     public ServerDefinition withNode(Node newNode) {
         return new ServerDefinition(
-                identity, address, peers, services, newNode, status, configLink, firstStart, diskBytesPerSecond, raft);
+                identity,
+                address,
+                peers,
+                services,
+                newNode,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                raft,
+                rules);
+    }
+
+    /** A copy with other {@link #rules}. */
+    public ServerDefinition withRules(RequestRules newRules) {
+        return new ServerDefinition(
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                raft,
+                newRules);
     }
 
     MemberOptions memberOptions() {

@@ -37,6 +37,11 @@ public interface ConnectionGuard {
         return true;
     }
 
+    /** Who has opened a stream that this guard {@link #accepts}. */
+    default Caller identify(Address from, Optional<Greeting> greeting) {
+        return Caller.CLIENT;
+    }
+
     /** The guard of {@code peer} has refused a stream. */
     default void refusedBy(Address peer) {}
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.transport;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -10,8 +11,14 @@ import io.grpc.protobuf.ProtoUtils;
 import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Item;
+import io.multiraft.host.rpc.Refusal;
 import io.multiraft.node.Address;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The server side of {@code HostService.Exchange}: receives the requests of other nodes and sends the replies. */
@@ -31,9 +38,13 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
     /** Replies have no deadline of their own: the caller knows when it no longer needs them. */
     private static final long NO_DEADLINE_NANOS = Long.MAX_VALUE / 2;
 
+    /** Further refusals for a caller that does not read them are dropped. So many fit into one frame. */
+    private static final int MAX_QUEUED_REFUSALS = 4_096;
+
     private final TransportLimits limits;
     private final TransportListener listener;
     private final ConnectionGuard guard;
+    private final EventLoop loop;
     private final Consumer<Runnable> scheduleFlush;
 
     /** Passes requests to {@code listener}; {@code scheduleFlush} runs its argument at the transport's next flush. */
@@ -41,36 +52,58 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
             TransportLimits limits,
             TransportListener listener,
             ConnectionGuard guard,
+            EventLoop loop,
             Consumer<Runnable> scheduleFlush) {
         this.limits = limits;
         this.listener = listener;
         this.guard = guard;
+        this.loop = loop;
         this.scheduleFlush = scheduleFlush;
     }
 
     @Override
     public ServerCall.Listener<Frame> startCall(ServerCall<Frame, Frame> call, Metadata headers) {
         Address from = UnaryCallHandler.callerOf(headers.get(SENDER), call.getAttributes());
-        if (!guard.accepts(from, Optional.ofNullable(headers.get(GREETING)))) {
-            call.close(REFUSED, new Metadata());
-            return new ServerCall.Listener<>() {};
+        Optional<Greeting> greeting;
+        try {
+            greeting = Optional.ofNullable(headers.get(GREETING));
+        } catch (IllegalArgumentException e) {
+            return refuseStream(call, Status.INTERNAL.withDescription("cannot parse the header " + GREETING.name()));
+        }
+        if (!greeting.map(Greetings::isComplete).orElse(true)) {
+            return refuseStream(call, Greetings.INCOMPLETE);
+        } else if (!guard.accepts(from, greeting)) {
+            return refuseStream(call, REFUSED);
         }
         call.sendHeaders(new Metadata());
         call.request(limits.maxUnhandledFrames());
         listener.peerConnected(from);
-        return new IncomingStream(call, from);
+        return new IncomingStream(call, from, guard.identify(from, greeting));
+    }
+
+    private static ServerCall.Listener<Frame> refuseStream(ServerCall<Frame, Frame> call, Status status) {
+        call.close(status, new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 
     private final class IncomingStream extends ServerCall.Listener<Frame> {
         private final ServerCall<Frame, Frame> call;
         private final Address from;
+        private final Caller caller;
         private final SendQueue replies = new SendQueue(limits);
+        private final List<Refusal> refusals = new ArrayList<>();
+        private long pendingRequests;
+
+        /** Present once the caller has sent its last request. */
+        private Optional<Future<?>> timeout = Optional.empty();
+
         private boolean flushScheduled;
         private boolean closed;
 
-        IncomingStream(ServerCall<Frame, Frame> call, Address from) {
+        IncomingStream(ServerCall<Frame, Frame> call, Address from, Caller caller) {
             this.call = call;
             this.from = from;
+            this.caller = caller;
         }
 
         @Override
@@ -93,9 +126,9 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         }
 
         private void passOn(Item item, Runnable onHandled) {
-            long callId = item.getCallId();
+            pendingRequests++;
             listener.requestReceived(
-                    from, item.getMethod(), item.getPayload(), payload -> reply(callId, payload), onHandled);
+                    from, item.getMethod(), item.getPayload(), new PendingRequest(item.getCallId()), onHandled);
         }
 
         private void reply(long callId, ByteString payload) {
@@ -106,7 +139,12 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
             long now = System.nanoTime();
             if (!replies.add(item, now + NO_DEADLINE_NANOS, now)) {
                 listener.messageDropped(from, "reply", SendQueue.DROP_REASON);
-            } else if (!flushScheduled) {
+            }
+        }
+
+        private void finishRequest() {
+            pendingRequests--;
+            if (!flushScheduled) {
                 flushScheduled = true;
                 scheduleFlush.accept(this::flush);
             }
@@ -114,8 +152,16 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
 
         private void flush() {
             flushScheduled = false;
-            if (!closed) {
-                replies.flush(System.nanoTime(), call::isReady, call::sendMessage);
+            if (closed) {
+                return;
+            }
+            replies.flush(System.nanoTime(), call::isReady, call::sendMessage);
+            if (!refusals.isEmpty() && call.isReady()) {
+                call.sendMessage(Frame.newBuilder().addAllRefusals(refusals).build());
+                refusals.clear();
+            }
+            if (timeout.isPresent() && pendingRequests == 0 && replies.isEmpty() && refusals.isEmpty()) {
+                close(Status.OK);
             }
         }
 
@@ -126,20 +172,60 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
 
         @Override
         public void onHalfClose() {
+            timeout = Optional.of(loop.schedule(
+                    () -> close(UnaryCallHandler.NO_REPLY),
+                    limits.unaryCallTimeout().toMillis(),
+                    TimeUnit.MILLISECONDS));
+            flush();
+        }
+
+        private void close(Status status) {
             if (!closed) {
                 closed = true;
-                call.close(Status.OK, new Metadata());
+                call.close(status, new Metadata());
             }
         }
 
         @Override
         public void onCancel() {
-            closed = true;
+            onComplete();
         }
 
         @Override
         public void onComplete() {
             closed = true;
+            timeout.ifPresent(task -> task.cancel(false));
+        }
+
+        private final class PendingRequest implements TransportListener.ReplySender {
+            private final long callId;
+
+            PendingRequest(long callId) {
+                this.callId = callId;
+            }
+
+            @Override
+            public void send(ByteString payload) {
+                reply(callId, payload);
+                finishRequest();
+            }
+
+            @Override
+            public void refuse(Status status) {
+                if (refusals.size() < MAX_QUEUED_REFUSALS) {
+                    refusals.add(Refusal.newBuilder()
+                            .setCallId(callId)
+                            .setCode(status.getCode().value())
+                            .setDescription(Strings.nullToEmpty(status.getDescription()))
+                            .build());
+                }
+                finishRequest();
+            }
+
+            @Override
+            public Caller caller() {
+                return caller;
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.transport;
 
+import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
@@ -11,8 +12,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.ClientCalls;
 import io.multiraft.host.rpc.HostServiceGrpc;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends and receives the messages of one node. All of gRPC runs on the node's event loop, which avoids handing messages
@@ -53,6 +57,7 @@ public final class Transport {
     private final Set<ManagedChannel> temporaryChannels = new HashSet<>();
     private final Map<Address, PeerConnection> connections = new HashMap<>();
     private final List<Runnable> pendingFlushes = new ArrayList<>();
+    private final Supplier<HealthStatusManager> health = Suppliers.memoize(HealthStatusManager::new);
     private Optional<Server> server = Optional.empty();
     private Address self;
     private boolean closed;
@@ -85,8 +90,8 @@ public final class Transport {
     }
 
     /**
-     * Starts to listen, and serves {@code services} and gRPC server reflection. A node that listens must call this
-     * method before all others, and not on the event loop.
+     * Starts to listen, and serves {@code services}, server reflection and health checks. A node that listens must
+     * call this method before all others, and not on the event loop.
      *
      * @return the address at which the server listens; port 0 is replaced by the port that the system chose
      * @throws IOException if the server cannot listen; the message is a single line for the user
@@ -105,11 +110,9 @@ public final class Transport {
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
-        UnaryCallHandler unaryHandler = new UnaryCallHandler(limits, listener, loop);
-        services.forEach(service -> builder.addService(unaryHandler.definitionOf(service)));
-        builder.addService(exchangeService());
-        builder.addServices(guard.services());
-        addReflection(builder);
+        setServing(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, false);
+        services.forEach(service -> setServing(service.getName(), false));
+        allServices(services).forEach(service -> builder.addService(DecodingHandler.protect(service)));
         Server started;
         try {
             started = builder.build().start();
@@ -125,16 +128,27 @@ public final class Transport {
     }
 
     @SuppressWarnings("deprecation") // older clients only know the version v1alpha
-    private static void addReflection(NettyServerBuilder builder) {
-        builder.addService(ProtoReflectionServiceV1.newInstance());
-        builder.addService(io.grpc.protobuf.services.ProtoReflectionService.newInstance());
+    private List<ServerServiceDefinition> allServices(List<ServiceDescriptor> ofNode) {
+        UnaryCallHandler unaryHandler = new UnaryCallHandler(limits, listener, loop);
+        List<ServerServiceDefinition> all = new ArrayList<>(guard.services());
+        ofNode.forEach(service -> all.add(unaryHandler.definitionOf(service)));
+        all.add(exchangeService());
+        all.add(health.get().getHealthService().bindService());
+        all.add(ProtoReflectionServiceV1.newInstance().bindService());
+        all.add(io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());
+        return all;
+    }
+
+    /** Sets what gRPC's health service says about {@code service}; the empty name stands for the whole server. */
+    public void setServing(String service, boolean isServing) {
+        health.get().setStatus(service, isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
     private ServerServiceDefinition exchangeService() {
         return ServerServiceDefinition.builder(HostServiceGrpc.getServiceDescriptor())
                 .addMethod(
                         HostServiceGrpc.getExchangeMethod(),
-                        new ExchangeHandler(limits, listener, guard, pendingFlushes::add))
+                        new ExchangeHandler(limits, listener, guard, loop, pendingFlushes::add))
                 .build();
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.host.transport;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.multiraft.node.Address;
 
 /** Receives a node's messages from its transport. Called on the node's event loop. */
@@ -40,5 +41,13 @@ public interface TransportListener {
     interface ReplySender {
         /** Queues the reply for the next {@link Transport#flush}. Called at most once, on the event loop. */
         void send(ByteString payload);
+
+        /** Tells the caller that the request was not executed. Called instead of {@link #send}. */
+        default void refuse(Status status) {}
+
+        /** Who waits for the reply. */
+        default Caller caller() {
+            return Caller.CLIENT;
+        }
     }
 }

@@ -23,6 +23,11 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves unary gRPC methods to any gRPC client. Messages stay encoded until the node decodes them. */
 final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString> {
+    static final Status NO_REPLY = Status.DEADLINE_EXCEEDED.withDescription("the node did not reply");
+
+    private static final Status NOT_ONE_MESSAGE =
+            Status.INTERNAL.withDescription("a unary call needs exactly one request");
+
     private final TransportLimits limits;
     private final TransportListener listener;
     private final EventLoop loop;
@@ -74,7 +79,7 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
 
     @Override
     public ServerCall.Listener<ByteString> startCall(ServerCall<ByteString, ByteString> call, Metadata headers) {
-        // A second message is an error in a unary call, but gRPC detects it only if two messages are requested.
+        // A second message is an error in a unary call, but it arrives only if two messages are requested.
         call.request(2);
         return new UnaryCall(call, callerOf(headers.get(ExchangeHandler.SENDER), call.getAttributes()));
     }
@@ -83,6 +88,7 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
         private final ServerCall<ByteString, ByteString> call;
         private final Address from;
         private ByteString request = ByteString.EMPTY;
+        private int messages;
         private int bytes;
         /** Present while the call is counted as pending. */
         private Optional<Future<?>> timeout = Optional.empty();
@@ -97,10 +103,17 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
         @Override
         public void onMessage(ByteString message) {
             request = message;
+            if (++messages > 1) {
+                close(NOT_ONE_MESSAGE);
+            }
         }
 
         @Override
         public void onHalfClose() {
+            if (messages != 1) {
+                close(NOT_ONE_MESSAGE);
+                return;
+            }
             if (pendingCalls >= limits.maxPendingUnaryCalls()
                     || pendingBytes + request.size() > limits.maxPendingUnaryBytes()) {
                 close(Status.RESOURCE_EXHAUSTED.withDescription("too many pending calls"));
@@ -110,9 +123,7 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
             pendingCalls++;
             pendingBytes += bytes;
             timeout = Optional.of(loop.schedule(
-                    () -> close(Status.DEADLINE_EXCEEDED.withDescription("the node did not reply")),
-                    limits.unaryCallTimeout().toMillis(),
-                    TimeUnit.MILLISECONDS));
+                    () -> close(NO_REPLY), limits.unaryCallTimeout().toMillis(), TimeUnit.MILLISECONDS));
             listener.requestReceived(from, call.getMethodDescriptor().getFullMethodName(), request, this, () -> {});
             request = ByteString.EMPTY;
         }
@@ -124,6 +135,11 @@ final class UnaryCallHandler implements ServerCallHandler<ByteString, ByteString
                 call.sendMessage(payload);
                 close(Status.OK);
             }
+        }
+
+        @Override
+        public void refuse(Status status) {
+            close(status);
         }
 
         private void close(Status status) {

@@ -21,6 +21,7 @@ public final class SolutionFiles {
     private static final Pattern LEFTOVER = Pattern.compile(
             "\\.(?!\\.?$).*|[#~].*|.*~|__MACOSX|@eaDir|\\$RECYCLE\\.BIN|(?i:Thumbs\\.db|desktop\\.ini)"
                     + "|.*\\.(bak|orig|rej|swp|tmp)|.*[:\uF03A]Zone\\.Identifier|.*___jb_\\w+"
+                    + "|lost\\+found|System Volume Information"
                     + "|flycheck_.*|.*_flymake\\.java|.*_(BACKUP|BASE|LOCAL|REMOTE)_\\d+\\.java",
             Pattern.DOTALL);
 

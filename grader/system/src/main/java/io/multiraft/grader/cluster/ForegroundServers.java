@@ -2,7 +2,9 @@
 package io.multiraft.grader.cluster;
 
 import com.google.common.base.Throwables;
+import com.google.common.net.HostAndPort;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.metrics.MetricsServer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.RefusedException;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -38,6 +41,7 @@ import java.util.stream.IntStream;
  * for each important event, such as the start of a server or a new leader.
  */
 public final class ForegroundServers {
+    private static final int MAX_PORT = 65_535;
     private static final int HAND_OVER_SECONDS = 5;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -59,6 +63,7 @@ public final class ForegroundServers {
     private final Set<String> reportedProblems = new HashSet<>();
     private Runnable repeatedTask = () -> {};
     private volatile boolean isStarted;
+    private Optional<MetricsServer> metrics = Optional.empty();
 
     private record RunningServer(ServerDefinition definition, Path data, Server server) {
         String name() {
@@ -86,6 +91,26 @@ public final class ForegroundServers {
     }
 
     /**
+     * Serves the metrics of the servers that are opened from now on, and prints the address.
+     *
+     * @param listen the address at which one of them listens; the metrics use the same network interface
+     * @throws CannotRunException if the port cannot be opened
+     */
+    public void serveMetrics(Address listen, int port) {
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException(Text.format("usage.out-of-range", "--metrics-port", 0, MAX_PORT, port));
+        }
+        try {
+            metrics = Optional.of(
+                    new MetricsServer(HostAndPort.fromString(listen.text()).getHost(), port));
+        } catch (IOException e) {
+            throw new CannotRunException(
+                    Text.format("metrics.cannot-listen", Integer.toString(port), e.getMessage()), e);
+        }
+        printLine(Text.format("metrics.address", metrics.get().url()));
+    }
+
+    /**
      * Opens the data directory and the port of a server. If the server has a proxy for incoming connections, this method
      * prints the address at which the server itself listens. Point that proxy at the printed address before you call
      * {@link #start}. Otherwise {@code start} may block, because a server may need a message from a peer.
@@ -101,12 +126,11 @@ public final class ForegroundServers {
         String name = definition.identity().toString();
         HostListener listener = listenerFor(name, definition.address());
         try {
-            Server server = Server.open(
-                    instrumentation.apply(definition),
-                    data,
-                    routes,
-                    listener,
-                    notice -> printError(name + ": " + notice));
+            ServerDefinition instrumented = instrumentation.apply(definition);
+            Consumer<String> warnings = notice -> printError(name + ": " + notice);
+            Server server = metrics.isPresent()
+                    ? metrics.get().open(instrumented, data, routes, listener, warnings)
+                    : Server.open(instrumented, data, routes, listener, warnings);
             register(new RunningServer(definition, data, server));
             if (!server.listenAddress().equals(definition.address())) {
                 printLine(Text.format("cluster.listening", name, server.listenAddress()));

@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.host.RequestRules;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.RaftAccess;
 import io.multiraft.host.server.ServerDefinition;
@@ -66,11 +67,15 @@ final class RaftOnlyServer implements Node, StateMachine {
         RaftAccess access = new RaftAccess(raftFactory, position);
         RaftOnlyServer server = new RaftOnlyServer(access, position.membersWithSelf());
         return ServerDefinition.groupMember(
-                new NodeIdentity(KIND, Integer.toString(position.id())),
-                access,
-                List.of(KvServiceGrpc.getServiceDescriptor(), RaftServiceGrpc.getServiceDescriptor()),
-                server,
-                () -> server.raft.status());
+                        new NodeIdentity(KIND, Integer.toString(position.id())),
+                        access,
+                        List.of(KvServiceGrpc.getServiceDescriptor(), RaftServiceGrpc.getServiceDescriptor()),
+                        server,
+                        () -> server.raft.status())
+                .withRules(RequestRules.NONE.with(KvServiceGrpc.getDoCommandMethod(), (request, caller) -> {
+                    RequestRules.requireCommand(request.hasCommand(), request.getSequence());
+                    return request;
+                }));
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.multiraft.grader.text.Text;
@@ -209,7 +210,7 @@ public final class StatusQuery {
     public static GroupStatus query(List<Address> servers) {
         List<Optional<ManagedChannel>> channels =
                 servers.stream().map(StatusQuery::channelTo).toList();
-        List<Optional<Future<StatusReply>>> replies = channels.stream()
+        List<Optional<ListenableFuture<StatusReply>>> replies = channels.stream()
                 .map(each -> each.map(StatusQuery::askForStatus))
                 .toList();
         List<ServerStatus> statuses = new ArrayList<>();
@@ -230,7 +231,7 @@ public final class StatusQuery {
                         NettyChannelBuilder.forAddress(found).usePlaintext().build());
     }
 
-    private static Future<StatusReply> askForStatus(ManagedChannel channel) {
+    static ListenableFuture<StatusReply> askForStatus(ManagedChannel channel) {
         return StatusServiceGrpc.newFutureStub(channel)
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .status(StatusRequest.getDefaultInstance());

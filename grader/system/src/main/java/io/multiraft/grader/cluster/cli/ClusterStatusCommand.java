@@ -42,7 +42,7 @@ public final class ClusterStatusCommand extends Subcommand {
         if (waitSeconds < 0) {
             throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
         }
-        Destination target = destinationOptions.destination();
+        Destination target = destinationOptions.clusterOrGroup();
         if (json) {
             Language.ENGLISH.select(); // the problems are values of the JSON
         }

@@ -10,6 +10,7 @@ import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.CurrentMembers;
+import io.multiraft.grader.cluster.ExpectedServers;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -87,9 +88,9 @@ final class ConfigCommandRunner extends CommandOutput {
 
     private List<Address> addresses() {
         if (servers != null) {
-            return Addresses.parse("--servers", servers);
+            return ExpectedServers.CONFIG_SERVERS.require("--servers", Addresses.parse("--servers", servers));
         } else if (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE)) {
-            return DestinationOptions.addressesIn(CONFIG_SERVERS_VARIABLE);
+            return DestinationOptions.configServersIn(CONFIG_SERVERS_VARIABLE);
         }
         Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
         List<Address> localServers = ClusterFile.readIfPresent(folder)

@@ -5,6 +5,7 @@ import com.google.common.base.Strings;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.ExpectedServers;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -31,18 +32,28 @@ public final class DestinationOptions {
         return servers != null || configServers != null || data != null;
     }
 
-    /** The chosen cluster. */
+    /** The chosen cluster, for commands on keys. */
     public Destination destination() {
+        Destination chosen = clusterOrGroup();
+        if (chosen instanceof Destination.SingleGroup single && localFolder().isEmpty()) {
+            ExpectedServers.SINGLE_GROUP.require(servers == null ? SERVERS_VARIABLE : "--servers", single.servers());
+        }
+        return chosen;
+    }
+
+    /** Like {@link #destination}, but {@code --servers} may name a group of any kind. */
+    Destination clusterOrGroup() {
         if (servers != null && configServers != null) {
             throw new IllegalArgumentException(Text.format("cluster.two-destinations"));
         } else if (servers != null) {
             return new Destination.SingleGroup(Addresses.parse("--servers", servers));
         } else if (configServers != null) {
-            return new Destination.Sharded(Addresses.parse("--config", configServers));
+            return new Destination.Sharded(
+                    ExpectedServers.CONFIG_SERVERS.require("--config", Addresses.parse("--config", configServers)));
         } else if (data == null && isSet(SERVERS_VARIABLE)) {
             return new Destination.SingleGroup(addressesIn(SERVERS_VARIABLE));
         } else if (data == null && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
-            return new Destination.Sharded(addressesIn(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
+            return new Destination.Sharded(configServersIn(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
         }
         Path folder = folder();
         return ClusterFile.readIfPresent(folder)
@@ -66,7 +77,11 @@ public final class DestinationOptions {
         return !Strings.nullToEmpty(System.getenv(variable)).isBlank();
     }
 
-    static List<Address> addressesIn(String variable) {
+    static List<Address> configServersIn(String variable) {
+        return ExpectedServers.CONFIG_SERVERS.require(variable, addressesIn(variable));
+    }
+
+    private static List<Address> addressesIn(String variable) {
         return Addresses.parse(variable, System.getenv(variable));
     }
 }

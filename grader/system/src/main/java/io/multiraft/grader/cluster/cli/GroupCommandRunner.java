@@ -118,7 +118,7 @@ final class GroupCommandRunner extends CommandOutput {
     }
 
     private GroupFinder finder() {
-        return new GroupFinder(destinationOptions.destination(), local());
+        return new GroupFinder(destinationOptions.clusterOrGroup(), local());
     }
 
     private Optional<LocalMembers> local() {

@@ -52,6 +52,9 @@ final class ServerRunner extends CommandOutput {
     @Option(names = "--disk-rate", paramLabel = "KB/S")
     private Integer diskKilobytesPerSecond;
 
+    @Option(names = "--metrics-port", paramLabel = "N")
+    private Integer metricsPort;
+
     @Option(names = "--trace")
     private boolean trace;
 
@@ -111,6 +114,9 @@ final class ServerRunner extends CommandOutput {
     int run(ServerDefinition definition) {
         Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
         ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
+        if (metricsPort != null) {
+            foreground.serveMetrics(parsedRoutes.listen().orElse(definition.address()), metricsPort);
+        }
         foreground.open(definition.withFirstStart(firstStart).withDiskRate(diskBytesPerSecond()), data, parsedRoutes);
         definition.peers().stream()
                 .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))

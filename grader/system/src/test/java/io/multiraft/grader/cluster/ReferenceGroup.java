@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import com.google.common.base.Throwables;
+import io.multiraft.config.Config;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.host.HostListener;
+import io.multiraft.host.rpc.ServerRole;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.Server;
+import io.multiraft.host.server.ServerDefinition;
+import io.multiraft.host.storage.DataDirectoryException;
+import io.multiraft.host.transport.Routes;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardOptions;
+import io.multiraft.solutions.lab1.RaftNodeFactory;
+import io.multiraft.solutions.lab2.ReplicaFactory;
+import io.multiraft.solutions.lab2.StoreFactory;
+import io.multiraft.solutions.lab3.ConfigApplicationFactory;
+import io.multiraft.solutions.lab4.ShardKvFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Real servers of one group, which run the reference in the process of the test. */
+final class ReferenceGroup implements AutoCloseable {
+    private static final ServiceOptions OPTIONS = ServiceOptions.REAL_SERVERS;
+    private static final Implementations CODE = new Implementations(type -> Stream.of(
+                    new RaftNodeFactory(),
+                    new ReplicaFactory(),
+                    new StoreFactory(),
+                    new ConfigApplicationFactory(),
+                    new ShardKvFactory())
+            .filter(type::isInstance)
+            .findFirst()
+            .orElseThrow());
+
+    final List<Address> addresses;
+    final List<Server> servers = new ArrayList<>();
+    final List<String> failures = new CopyOnWriteArrayList<>();
+    private final Path folder;
+    private final Function<GroupPosition, ServerDefinition> definitions;
+
+    ReferenceGroup(Path folder, int size, Function<GroupPosition, ServerDefinition> definitions) {
+        this.folder = folder;
+        this.definitions = definitions;
+        this.addresses = LocalCluster.freePorts(size).stream()
+                .map(port -> new Address("127.0.0.1:" + port))
+                .toList();
+    }
+
+    static ServerDefinition kv(GroupPosition position) {
+        return ProcessLayers.kvServer(CODE).define(position, OPTIONS, KvLimits.DEFAULT);
+    }
+
+    static ServerDefinition raftOnly(GroupPosition position) {
+        return RaftOnlyServer.define(new RaftNodeFactory(), position);
+    }
+
+    static ServerDefinition config(GroupPosition position) {
+        return ProcessLayers.configServer(CODE).define(position, OPTIONS, Config.DEFAULT_BUCKETS);
+    }
+
+    static ServerDefinition shard(GroupPosition position, List<Address> configServers) {
+        return ProcessLayers.shardServer(CODE)
+                .define(1, position, configServers, ShardOptions.DEFAULT.withService(OPTIONS));
+    }
+
+    /** Starts all servers of the groups at once, and waits until their nodes run. */
+    static void start(Collection<ReferenceGroup> groups) throws IOException, DataDirectoryException {
+        for (ReferenceGroup group : groups) {
+            group.open();
+        }
+        groups.stream()
+                .flatMap(group -> group.servers.stream())
+                .map(Server::start)
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void open() throws IOException, DataDirectoryException {
+        HostListener listener = new HostListener() {
+            @Override
+            public void nodeFailed(Address node, String during, Throwable cause) {
+                failures.add(during + ": " + Throwables.getStackTraceAsString(cause));
+            }
+        };
+        for (int id = 1; id <= addresses.size(); id++) {
+            ServerDefinition definition = definitions.apply(GroupPosition.of(id, addresses));
+            servers.add(Server.open(
+                    definition,
+                    folder.resolve(definition.identity().toString()),
+                    Routes.DIRECT,
+                    listener,
+                    warning -> {}));
+        }
+    }
+
+    /** Waits for a leader, and returns its address. */
+    Address leader() {
+        return await(
+                        () -> servers.stream()
+                                .filter(server -> server.status().join().getRole() == ServerRole.LEADER)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .listenAddress();
+    }
+
+    /** Repeats {@code attempt} until its result is accepted. */
+    static <T> T await(Supplier<T> attempt, Predicate<T> isAccepted) {
+        while (!Thread.currentThread().isInterrupted()) {
+            T result = attempt.get();
+            if (isAccepted.test(result)) {
+                return result;
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+        throw new AssertionError("interrupted");
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(Server::stop);
+        servers.clear();
+    }
+}
