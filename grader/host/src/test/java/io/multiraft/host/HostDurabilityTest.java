@@ -4,6 +4,7 @@ package io.multiraft.host;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.host.transport.TransportLimits;
@@ -13,12 +14,17 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
+import java.io.File;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages wait for the durable writes of their batch of events, unless they are marked {@code beforeFsync}. */
@@ -120,5 +126,38 @@ class HostDurabilityTest extends HostTestBase {
         second.halt();
         Host third = start(serverConfig().withLimits(withoutRelaxedCommits), levelDb(), new Writer());
         assertThat(number(third.submit("count", NOTHING).get(20, SECONDS))).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("ci")
+    void anIdleHostFreesTheSpaceOfDeletedRecords() throws Exception {
+        DurableStorage storage = levelDb();
+        for (long key = 0; key < 32; key++) {
+            storage.write(
+                    Durability.DURABLE,
+                    WriteBatch.put("data", Keys.ofLong(key), ByteString.copyFrom(new byte[1 << 19])));
+        }
+        storage.commit();
+        storage.close();
+        storage = levelDb(); // flushes the records to LevelDB
+        awaitDatabaseBytes(bytes -> bytes > 16 << 20);
+
+        start(
+                serverConfig(),
+                storage,
+                (context, services) -> context.storage()
+                        .write(
+                                Durability.RELAXED,
+                                WriteBatch.builder().clear("data").build()));
+
+        awaitDatabaseBytes(bytes -> bytes < 4 << 20);
+    }
+
+    private void awaitDatabaseBytes(LongPredicate isReached) throws InterruptedException {
+        while (!isReached.test(Stream.of(folder.resolve("data/db").toFile().listFiles())
+                .mapToLong(File::length)
+                .sum())) {
+            Thread.sleep(50);
+        }
     }
 }

@@ -101,6 +101,10 @@ public final class LevelDbStorage implements DurableStorage {
     private long loggedBytesSinceFlush;
     private ChangeList uncommittedChanges = new ChangeList();
     private boolean hasDurableWrites;
+
+    /** Whether a commit has started a flush since the last {@link #reclaimSpace}, which then need not start another. */
+    private boolean isBusy;
+
     private int lastKeyspaceNumber;
     private long nextSpaceCheckNanos = System.nanoTime();
 
@@ -425,6 +429,7 @@ public final class LevelDbStorage implements DurableStorage {
         uncommittedChanges = new ChangeList();
         hasDurableWrites = false;
         if (flush.isDone() && isFlushDue() && (log.isNextSegmentReady() || isFlushOverdue())) {
+            isBusy = true;
             log.startSegment();
             startFlush();
         }
@@ -432,7 +437,10 @@ public final class LevelDbStorage implements DurableStorage {
 
     @Override
     public void reclaimSpace() {
-        if (flush.isDone()
+        boolean wasBusy = isBusy;
+        isBusy = false;
+        if (!wasBusy
+                && flush.isDone()
                 && uncommittedChanges.size() == 0
                 && log.isNextSegmentReady()
                 && (memtable.hasDeletions() || (reclaimer.hasWork() && !db.hasSnapshots()))) {

@@ -63,16 +63,13 @@ final class SpaceReclaimer {
      */
     void run(Throttle throttle) {
         selectRanges();
-        while (hasWork() && !db.hasSnapshots()) {
+        while (hasWork() && throttle.isOn() && !db.hasSnapshots()) {
             Range<PhysicalKey> first = toCompact.asRanges().iterator().next();
             KeyRange piece = head(new KeyRange(first.lowerEndpoint(), first.upperEndpoint()), limits.flushBytes());
             FreeSpace.require(directory.path());
             db.compact(piece);
             directory.syncDatabaseDirectory();
             toCompact.remove(Range.closedOpen(piece.first(), piece.endExclusive()));
-            if (!throttle.isOn()) {
-                return;
-            }
         }
     }
 

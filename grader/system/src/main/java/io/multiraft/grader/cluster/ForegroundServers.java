@@ -34,6 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 /**
@@ -44,6 +46,9 @@ public final class ForegroundServers {
     private static final int MAX_PORT = 65_535;
     private static final int HAND_OVER_SECONDS = 5;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Prints a stack trace for each damaged gRPC frame, of which the caller is told anyway. A field keeps its level. */
+    private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc.netty");
 
     private final PrintWriter out;
     private final PrintWriter err;
@@ -87,6 +92,7 @@ public final class ForegroundServers {
         this.out = out;
         this.err = err;
         this.printsTrace = printsTrace;
+        GRPC_LOGGER.setLevel(printsTrace ? Level.INFO : Level.SEVERE);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     }
 
