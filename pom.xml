@@ -34,6 +34,7 @@
     <module>grader/lab4</module>
     <module>grader/page</module>
     <module>grader/runner</module>
+    <module>grader/client</module>
     <module>grader/system</module>
     <module>grader/clusterpage</module>
     <module>grader/bench</module>

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The source files of all modules of the grader, without the host and its own tests. */
+/** The source files of all modules of the grader, without the host, the client library and its own tests. */
 public final class GraderSources {
     public static final Path HOME =
             Path.of(System.getProperty("lab.home")).toAbsolutePath().normalize();
@@ -24,7 +24,7 @@ public final class GraderSources {
         return Stream.concat(
                         Stream.of(grader.toFile().listFiles()).map(File::toPath).sorted(), Stream.of(grader))
                 .filter(folder -> folder.resolve("pom.xml").toFile().isFile())
-                .filter(folder -> !folder.endsWith("host") && !folder.endsWith("testing"))
+                .filter(folder -> Stream.of("host", "client", "testing").noneMatch(folder::endsWith))
                 .toList();
     }
 

@@ -1,20 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
+import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.node.ForwardingNodeContext;
 import io.multiraft.node.NodeContext;
+import io.multiraft.storage.Storage;
 import java.time.Duration;
 
 /**
- * The context of one of several nodes that share an event loop. Each node has its own timers; everything else is
- * shared.
+ * The context of one of several nodes that share an event loop. Each node has its own timers and storage, in which
+ * a client may keep its id; everything else is shared.
  */
 final class ScopedNodeContext extends ForwardingNodeContext {
     private final String timerPrefix;
+    private final Storage storage = new VolatileStorage();
 
     ScopedNodeContext(NodeContext shared, String nodeName) {
         super(shared);
         this.timerPrefix = nodeName + "/";
+    }
+
+    @Override
+    public Storage storage() {
+        return storage;
     }
 
     @Override

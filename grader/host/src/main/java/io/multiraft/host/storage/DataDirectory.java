@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -173,12 +174,35 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static synchronized FileChannel lock(Path path) throws IOException, DataDirectoryException {
+    /** Keeps servers out of the directory until the result is closed, without writing to it. */
+    static synchronized Closeable lockForReading(Path path) throws IOException, DataDirectoryException {
+        Path realPath = requireUnusedByThisProcess(path);
+        Path file = path.resolve("LOCK");
+        if (!Files.exists(file)) {
+            return () -> {};
+        }
+        String owner = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        if (channel.tryLock(Long.MAX_VALUE - 1, 1, true) == null) {
+            channel.close();
+            throw inUse(path, owner);
+        }
+        LOCK_FILES.put(realPath, channel);
+        return channel;
+    }
+
+    /** Returns the real path. */
+    private static Path requireUnusedByThisProcess(Path path) throws IOException, DataDirectoryException {
         Path realPath = path.toRealPath();
         LOCK_FILES.values().removeIf(file -> !file.isOpen());
         if (LOCK_FILES.containsKey(realPath)) {
             throw inUse(path, Long.toString(ProcessHandle.current().pid()));
         }
+        return realPath;
+    }
+
+    private static synchronized FileChannel lock(Path path) throws IOException, DataDirectoryException {
+        Path realPath = requireUnusedByThisProcess(path);
         FileChannel channel = FileChannel.open(
                 path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {

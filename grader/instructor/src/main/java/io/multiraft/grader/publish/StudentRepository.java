@@ -47,6 +47,10 @@ public final class StudentRepository {
             "docs/grader.md",
             "docs/computers.md",
             "docs/running.md",
+            "docs/client.md",
+            "docs/examples/client/Example.java",
+            "docs/other-languages.md",
+            "docs/export.md",
             "docs/cluster-page.md",
             "docs/live.md");
 

@@ -77,7 +77,7 @@ public final class Implementations {
      * contains the launcher {@code lab}: the current folder, one of its parents, or a folder that contains this
      * program.
      */
-    private static Path home() {
+    public static Path home() {
         String named = System.getProperty("lab.home");
         if (named != null) {
             return Path.of(named).toAbsolutePath().normalize();
@@ -85,7 +85,7 @@ public final class Implementations {
         Path here = Path.of("").toAbsolutePath();
         return Stream.of(here, LayerCompiler.locationOf(Implementations.class))
                 .flatMap(start -> Stream.iterate(start, folder -> folder != null, Path::getParent))
-                .filter(folder -> Files.isExecutable(folder.resolve("lab")))
+                .filter(folder -> Files.isRegularFile(folder.resolve("lab")))
                 .findFirst()
                 .orElseThrow(() -> new ImplementationException(
                         ImplementationException.Kind.NOT_FOUND, Text.of("load.no-repository", here)));

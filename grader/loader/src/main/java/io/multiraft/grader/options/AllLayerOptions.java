@@ -5,19 +5,12 @@ import io.multiraft.grader.load.Layer;
 import picocli.CommandLine.Option;
 
 /** Options that choose the implementation of each layer. */
-public final class AllLayerOptions extends ShardLayerOptions {
+public final class AllLayerOptions extends StoreLayerOptions {
     @Option(names = "--config", paramLabel = PARAMETER_LABEL, descriptionKey = "config-layer")
     private String config;
 
-    @Option(names = "--client", paramLabel = PARAMETER_LABEL)
-    private String client;
-
     @Override
     String optionFor(Layer layer) {
-        return switch (layer) {
-            case CONFIG -> config;
-            case KV_CLIENT, SHARD_CLIENT -> client;
-            default -> super.optionFor(layer);
-        };
+        return layer == Layer.CONFIG ? config : super.optionFor(layer);
     }
 }

@@ -2,77 +2,74 @@
 package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.client.KeyValueStore;
+import io.multiraft.client.StoreException;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.text.Text;
-import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.node.Address;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
-/** A blocking client of the key-value store, for the command line. It executes one operation at a time. */
-public record BlockingKvClient(ClientHost<KvClient> clients, Duration timeout) implements AutoCloseable {
-    /** The client should give up by itself at the timeout. If it does not, the wait ends this much later. */
-    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+/** The client library as the command line uses it: its failures become messages of the catalogue. */
+public record BlockingKvClient(KeyValueStore store) implements AutoCloseable {
 
-    /**
-     * Starts {@code client}, and returns a blocking client that uses it.
-     *
-     * @param timeout time limit for each command; the client must have been created with the same one
-     * @throws CannotRunException if the client's code fails
-     */
+    /** Like {@link #open(Supplier, int, Duration)}, with a single session. */
     public static BlockingKvClient open(KvClient client, Duration timeout) {
-        Address name = new Address("client-" + ProcessHandle.current().pid());
-        try {
-            return new BlockingKvClient(ClientHost.open(name, List.of(client)), timeout);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (CompletionException e) {
-            throw clientFailure(e);
-        }
+        return open(() -> client, 1, timeout);
     }
 
     /**
-     * Executes a command. If there is no result in time, returns {@link KvResult.GaveUp}.
+     * See {@link KeyValueStore#open}.
      *
      * @throws CannotRunException if the client's code fails
      */
-    public KvResult execute(Operation operation, ByteString key, ByteString value) {
-        KvCommand command = KvCommands.command(operation, key, value);
+    public static BlockingKvClient open(Supplier<KvClient> clients, int sessions, Duration timeout) {
         try {
-            return clients.<KvResult>call(0, (client, onResult) -> client.execute(command, onResult))
-                    .get(timeout.plus(GRACE_PERIOD).toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            return new KvResult.GaveUp(Text.format("cluster.no-result-of-client"));
+            return new BlockingKvClient(KeyValueStore.open(clients, sessions, timeout));
+        } catch (StoreException e) {
+            throw clientFailure(e.getCause());
+        }
+    }
+
+    /** Executes a command, and {@linkplain #await awaits} its result. */
+    public KvResult execute(Operation operation, ByteString key, ByteString value) {
+        return await(store.execute(KvCommands.command(operation, key, value)));
+    }
+
+    /**
+     * Waits for a result of {@link KeyValueStore#execute}. If there is none in time, returns {@link KvResult.GaveUp}.
+     *
+     * @throws CannotRunException if the client's code fails
+     */
+    public static KvResult await(Future<KvResult> result) {
+        try {
+            return result.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new KvResult.GaveUp(Text.format("cluster.interrupted"));
         } catch (ExecutionException e) {
-            throw clientFailure(e);
+            Throwable thrownByClient = e.getCause().getCause();
+            if (thrownByClient != null) {
+                throw clientFailure(thrownByClient);
+            }
+            return new KvResult.GaveUp(Text.format("cluster.no-result-of-client"));
         }
     }
 
-    /** {@code failure} comes from a future of the host, which wraps what the client's code has thrown. */
-    private static CannotRunException clientFailure(Exception failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause().getCause(), failure.getCause());
+    private static CannotRunException clientFailure(Throwable cause) {
         return new CannotRunException(
                 Text.format("cluster.client-failed", cause, CodeUnderTest.place(List.of(cause.getStackTrace()))),
-                failure);
+                cause);
     }
 
     @Override
     public void close() {
-        clients.close();
+        store.close();
     }
 }

@@ -22,9 +22,12 @@ final class GroupProblems {
         if (problems.isEmpty()) {
             mixedClusters(replying).ifPresent(problems::add);
         }
+        boolean hasMajority = hasMajority(servers, hasLeader);
         for (ServerStatus server : servers) {
             if (!server.reachable()) {
-                problems.add(Text.format("cluster.server-does-not-reply", server.address()));
+                problems.add(Text.format(
+                        hasMajority ? "cluster.server-does-not-reply" : "cluster.needed-server-does-not-reply",
+                        server.address()));
             } else if (server.isWaitingForAdmission() && server.problems().isEmpty()) {
                 problems.add(Text.format("cluster.empty-directory", server.address()));
             }
@@ -35,7 +38,23 @@ final class GroupProblems {
                     .orElse(Text.format(
                             "cluster.group-without-leader", replying.get(0).address())));
         }
+        boolean isNew = !replying.isEmpty() && replying.stream().allMatch(ServerStatus::isWaitingForAdmission);
+        if (!hasMajority && !isNew) {
+            problems.add(Text.format("cluster.majority-lost", Text.page("docs/export.md")));
+        }
         return new ArrayList<>(problems);
+    }
+
+    /** Whether the group can still change its members. A server that does not reply may be a mere learner. */
+    private static boolean hasMajority(List<ServerStatus> servers, boolean hasLeader) {
+        List<ServerStatus> voters = servers.stream()
+                .filter(server -> !"learner".equals(server.role()))
+                .toList();
+        long working = voters.stream()
+                .filter(server -> server.reachable() && !server.isWaitingForAdmission())
+                .count();
+        return 2 * working + (hasLeader ? 1 : 0) > voters.size()
+                || unnamedLeader(servers).isPresent();
     }
 
     private static Optional<String> mixedClusters(List<ServerStatus> replying) {

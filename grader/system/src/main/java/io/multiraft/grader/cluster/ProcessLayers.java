@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.config.ConfigLayers;
+import io.multiraft.grader.listing.ListingStore;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.kv.KvLayers;
@@ -26,7 +27,7 @@ public final class ProcessLayers {
 
     /** Combines the implementations for a server of the sharded store. */
     public static ShardLayers shardServer(Implementations code) {
-        return new ShardLayers(code.raft(), code.service(), code.kvStore(), code.shard());
+        return new ShardLayers(code.raft(), code.service(), ListingStore.around(code.kvStore()), code.shard());
     }
 
     /** Combines the implementations for a config server. */
@@ -36,6 +37,6 @@ public final class ProcessLayers {
 
     /** Combines the implementations for a server of the key-value store. */
     public static KvLayers kvServer(Implementations code) {
-        return new KvLayers(code.raft(), code.service(), code.kvStore());
+        return new KvLayers(code.raft(), code.service(), ListingStore.around(code.kvStore()));
     }
 }

@@ -6,6 +6,7 @@ import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ExpectedServers;
+import io.multiraft.grader.export.StoppedServer;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -67,6 +68,11 @@ public final class DestinationOptions {
                 || configServers != null
                 || (data == null && (isSet(SERVERS_VARIABLE) || isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)));
         return hasAddresses ? Optional.empty() : Optional.of(folder());
+    }
+
+    /** The value of {@code --data}, if it names the directory of a single server. */
+    Optional<Path> serverDirectory() {
+        return localFolder().filter(StoppedServer::isDirectoryOfServer);
     }
 
     private Path folder() {

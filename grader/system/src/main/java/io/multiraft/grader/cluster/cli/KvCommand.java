@@ -7,6 +7,7 @@ import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,6 +47,21 @@ public final class KvCommand {
     @Command(name = "delete", mixinStandardHelpOptions = true, sortOptions = false)
     int delete(@Parameters(paramLabel = "KEY", descriptionKey = "KEY") String key, @Mixin KvCommandRunner runner) {
         return runner.execute(Operation.DELETE, key, ByteString.EMPTY);
+    }
+
+    @Command(name = "keys", mixinStandardHelpOptions = true, sortOptions = false)
+    int keys(@Mixin ExportRunner runner) {
+        return runner.printKeys();
+    }
+
+    @Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false)
+    int export(@Parameters(paramLabel = "FILE", descriptionKey = "FILE") Path file, @Mixin ExportRunner runner) {
+        return runner.export(file);
+    }
+
+    @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false)
+    int importFrom(@Parameters(paramLabel = "FILE", descriptionKey = "FILE") Path file, @Mixin ImportRunner runner) {
+        return runner.importFrom(file);
     }
 
     private static ByteString bytesOf(String value) {

@@ -2,30 +2,23 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
 import java.io.PrintStream;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Executes commands of the key-value store and prints the results. Has the options that all these commands share. */
 @Command(sortOptions = false)
 final class KvCommandRunner extends CommandOutput {
     @Mixin
-    private DestinationOptions destinationOptions;
-
-    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
-    private int timeoutSeconds;
+    private ConnectionOptions connection;
 
     @Mixin
     private ClientLayerOptions layers;
@@ -40,21 +33,8 @@ final class KvCommandRunner extends CommandOutput {
 
     /** Executes a command and prints its result. Returns the exit code. */
     int execute(Operation operation, String key, ByteString value) {
-        if (timeoutSeconds < 1) {
-            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
-        }
-        Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        Destination target = destinationOptions.destination();
-        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
-        ByteString keyBytes = ByteString.copyFromUtf8(key);
-        try (BlockingKvClient client = BlockingKvClient.open(
-                target.createClient(layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}), options),
-                timeout)) {
-            KvResult result = WaitingNotice.execute(
-                    () -> client.execute(operation, keyBytes, value),
-                    timeoutSeconds,
-                    () -> target.findMissing(keyBytes),
-                    this::printError);
+        try (ClusterConnection cluster = connection.open(layers, KvClientOptions.DEFAULT, 1)) {
+            KvResult result = cluster.execute(KvCommands.command(operation, ByteString.copyFromUtf8(key), value));
             return print(result, operation, key);
         }
     }
@@ -82,8 +62,8 @@ final class KvCommandRunner extends CommandOutput {
         String reason = ((KvResult.GaveUp) result).reason();
         return printError(
                 operation == Operation.GET
-                        ? Text.format("cluster.read-timed-out", timeoutSeconds, reason)
-                        : Text.format("cluster.write-timed-out", timeoutSeconds, reason));
+                        ? Text.format("cluster.read-timed-out", connection.timeoutSeconds(), reason)
+                        : Text.format("cluster.write-timed-out", connection.timeoutSeconds(), reason));
     }
 
     private int printError(String line) {

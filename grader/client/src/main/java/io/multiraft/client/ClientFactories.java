@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.client;
+
+import io.multiraft.config.ConfigClientOptions;
+import io.multiraft.config.ConfigLayers;
+import io.multiraft.config.RetryingConfigClient;
+import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvClientFactory;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvLayers;
+import io.multiraft.shard.ShardClientFactory;
+import java.util.ServiceLoader;
+import java.util.function.Supplier;
+
+/**
+ * Finds the code of the labs' clients, of which this library contains none. A {@link ServiceLoader} provider comes
+ * first: that of the grader compiles the code of its repository. Without one, the reference must be on the class path.
+ */
+final class ClientFactories {
+    private static final String REFERENCE = "io.multiraft.solutions.";
+
+    private ClientFactories() {}
+
+    static Supplier<KvClient> forGroup(ServerProbe.Group group, KvClientOptions options) {
+        if (group.kind().equals(KvLayers.KIND)) {
+            KvClientFactory factory = find(KvClientFactory.class, REFERENCE + "lab2.ClientFactory");
+            return () -> factory.create(group.members(), options);
+        } else if (group.kind().equals(ConfigLayers.KIND)) {
+            ShardClientFactory factory = find(ShardClientFactory.class, REFERENCE + "lab4.RoutingClientFactory");
+            return () -> factory.create(
+                    RetryingConfigClient.learningServers(group.members(), ConfigClientOptions.DEFAULT), options);
+        }
+        throw new CommandFailedException(group.members() + " are " + group.kind()
+                + " servers: name the config servers of a sharded cluster, or the servers of a single group of lab 2");
+    }
+
+    private static <F> F find(Class<F> type, String reference) {
+        return ServiceLoader.load(type, ClientFactories.class.getClassLoader())
+                .findFirst()
+                .orElseGet(() -> instantiate(type, reference));
+    }
+
+    private static <F> F instantiate(Class<F> type, String name) {
+        try {
+            return Class.forName(name).asSubclass(type).getConstructor().newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "the class path has no client of the labs: add the grader.jar of your repository,"
+                            + " or the Maven artifact io.multiraft:solutions",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.client;
+
+import com.google.common.base.Splitter;
+import io.multiraft.host.rpc.StatusReply;
+import io.multiraft.host.rpc.StatusRequest;
+import io.multiraft.host.rpc.StatusServiceGrpc;
+import io.multiraft.host.server.ClientHost;
+import io.multiraft.host.transport.SocketAddresses;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.node.Node;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Finds out to which group some addresses belong. */
+final class ServerProbe implements Node {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    private final List<Address> servers;
+    private final CompletableFuture<StatusReply> firstReply = new CompletableFuture<>();
+
+    /** The kind of a group's servers, and its present members. */
+    record Group(String kind, List<Address> members) {}
+
+    private ServerProbe(List<Address> servers) {
+        this.servers = servers;
+    }
+
+    /** The group of the first server in {@code addresses} that replies. */
+    static Group ask(String addresses, Duration timeout) {
+        ServerProbe probe = new ServerProbe(Splitter.on(',')
+                .trimResults()
+                .splitToStream(addresses)
+                .map(ServerProbe::parse)
+                .toList());
+        ClientHost<ServerProbe> host = SessionPool.openHost(List.of(probe));
+        try (host) {
+            StatusReply reply = probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            List<Address> members =
+                    reply.getMembersList().stream().map(Address::new).toList();
+            return new Group(reply.getKind(), members.isEmpty() ? probe.servers : members);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted while connecting to " + addresses, e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new CommandFailedException("no server has answered at " + addresses + " within " + timeout.toMillis()
+                    + " ms: start the cluster, or check the addresses");
+        }
+    }
+
+    private static Address parse(String text) {
+        if (text.isEmpty() || !SocketAddresses.isWellFormed(new Address(text))) {
+            throw new IllegalArgumentException("'" + text + "' is not an address of the form host:port");
+        }
+        return new Address(text);
+    }
+
+    @Override
+    public void start(NodeContext context, Services services) {
+        askAll(context);
+    }
+
+    private void askAll(NodeContext context) {
+        for (Address server : servers) {
+            context.call(
+                    server,
+                    StatusServiceGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    CallOptions.DEFAULT,
+                    firstReply::complete);
+        }
+        context.setTimer("retry", RETRY_INTERVAL, () -> askAll(context));
+    }
+}

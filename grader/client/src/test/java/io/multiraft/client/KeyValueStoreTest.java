@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import io.multiraft.node.TodoException;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.Keys;
+import io.multiraft.storage.WriteBatch;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class KeyValueStoreTest {
+    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final KvResult DONE = new KvResult.Done();
+
+    private final BlockingQueue<KvCommand> received = new LinkedBlockingQueue<>();
+    private final Set<Long> clientIds = ConcurrentHashMap.newKeySet();
+
+    /** Stores its id, as a correct client may. Asks {@code results} until that returns one. */
+    private final class ScriptedClient implements KvClient {
+        private final Function<KvCommand, Optional<KvResult>> results;
+        private NodeContext context;
+
+        ScriptedClient(Function<KvCommand, Optional<KvResult>> results) {
+            this.results = results;
+        }
+
+        @Override
+        public void start(NodeContext nodeContext, Services services) {
+            context = nodeContext;
+            ByteString id = context.storage().get("id", ByteString.EMPTY).orElse(Keys.ofLong(clientIds.size()));
+            context.storage().write(Durability.DURABLE, WriteBatch.put("id", ByteString.EMPTY, id));
+            clientIds.add(Keys.toLong(id, 0));
+        }
+
+        @Override
+        public void execute(KvCommand command, Consumer<KvResult> onResult) {
+            received.add(command);
+            poll(command, onResult);
+        }
+
+        private void poll(KvCommand command, Consumer<KvResult> onResult) {
+            context.setTimer(
+                    "poll",
+                    Duration.ofMillis(1),
+                    () -> results.apply(command).ifPresentOrElse(onResult, () -> poll(command, onResult)));
+        }
+    }
+
+    private KeyValueStore open(Duration timeout, Function<KvCommand, Optional<KvResult>> results) {
+        return KeyValueStore.open(() -> new ScriptedClient(results), 4, timeout);
+    }
+
+    @Test
+    void eachSessionHasItsOwnStorage() {
+        open(LONG, command -> Optional.empty()).close();
+        assertThat(clientIds).hasSize(4);
+    }
+
+    @Test
+    void aSlowCommandDelaysOnlyThoseOnItsKeyAndCloseWaitsForThem() {
+        AtomicBoolean isReleased = new AtomicBoolean();
+        KeyValueStore store = open(
+                LONG,
+                command -> Optional.of(DONE)
+                        .filter(done -> isReleased.get() || !command.getValue().isEmpty()));
+        List<CompletableFuture<Void>> writes =
+                List.of(store.putAsync("a", ""), store.appendAsync("a", "1"), store.appendAsync("a", "2"));
+        store.put("b", "other");
+        isReleased.set(true);
+        store.close();
+        assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
+        assertThat(received).map(command -> command.getValue().toStringUtf8()).containsExactly("", "other", "1", "2");
+        assertThatThrownBy(() -> store.put("a", "3"))
+                .isInstanceOf(CommandFailedException.class)
+                .hasMessageContaining("closed");
+        store.close();
+    }
+
+    @Test
+    void callbacksMayBlockOnTheClient() {
+        try (KeyValueStore store = open(LONG, command -> Optional.of(DONE))) {
+            List<CompletableFuture<Boolean>> nested = IntStream.range(0, 40)
+                    .mapToObj(i -> store.putAsync("k" + i, "")
+                            .thenApply(done ->
+                                    store.delete("k") && store.deleteAsync("k").join()))
+                    .toList();
+            assertThat(nested).allMatch(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void onlyAWriteWithoutAResultHasAnUnknownOutcome() {
+        try (KeyValueStore store = open(LONG, command -> Optional.of(new KvResult.GaveUp("no leader")))) {
+            assertThatThrownBy(() -> store.delete("k"))
+                    .isInstanceOf(UnknownOutcomeException.class)
+                    .hasMessageContaining("no leader");
+            assertThat(store.appendAsync("k", "v")
+                            .handle((done, failure) -> failure)
+                            .join())
+                    .isInstanceOf(UnknownOutcomeException.class);
+            assertThatThrownBy(() -> store.get("k")).isInstanceOf(CommandFailedException.class);
+            assertThatThrownBy(() -> store.put(new byte[1], new byte[5 << 20]))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasMessageContaining("524288");
+        }
+    }
+
+    @Test
+    void aCommandEndsEvenIfTheClientNeverGivesUp() {
+        try (KeyValueStore store = open(Duration.ofMillis(100), command -> Optional.empty())) {
+            assertThatThrownBy(() -> store.get("k"))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasMessageContaining("100 ms");
+        }
+    }
+
+    @Test
+    void anInterruptTellsASentWriteFromAQueuedOne() throws InterruptedException {
+        KeyValueStore store = open(LONG, command -> Optional.empty());
+        CompletableFuture<Void> sent = store.putAsync("k", "1");
+        received.take();
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> store.put("k", "2")).isInstanceOf(CommandFailedException.class);
+        store.close();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThatThrownBy(sent::join).hasCauseInstanceOf(UnknownOutcomeException.class);
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void anExceptionOfTheLabsClientIsTheCauseOfAllLaterFailures() {
+        TodoException todo = new TodoException("2B", "send the command");
+        try (KeyValueStore store = open(LONG, command -> {
+            throw todo;
+        })) {
+            assertThatThrownBy(() -> store.put("k", "1"))
+                    .isInstanceOf(UnknownOutcomeException.class)
+                    .hasCause(todo);
+            assertThatThrownBy(() -> store.put("k", "2"))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasCause(todo);
+        }
+    }
+
+    @Test
+    void connectNamesAnInvalidOrSilentAddress() throws IOException {
+        assertThatThrownBy(() -> KeyValueStore.connect("6081"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("'6081'");
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            assertThatThrownBy(() -> KeyValueStore.connect(address, Duration.ofMillis(10)))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasMessageContaining(address);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Copies the data directory of a stopped server. Opening the original would change it, and perhaps migrate it. */
+public final class DirectoryCopy {
+    private DirectoryCopy() {}
+
+    /**
+     * Copies {@code source} to {@code target}, which must not exist, and returns the node that owns both.
+     *
+     * @throws DataDirectoryException if the source is in use, is no data directory of a known format, or cannot be copied
+     */
+    public static NodeIdentity create(Path source, Path target) throws DataDirectoryException {
+        try {
+            String[] owner =
+                    FormatFile.read(source).map(FormatFile::owner).orElse("").split(" ", -1);
+            if (owner.length != 2) {
+                throw new DataDirectoryException(source, "has no FORMAT file that names the node that owns it");
+            }
+            Closeable lock = DataDirectory.lockForReading(source);
+            try (lock;
+                    Stream<Path> files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
+                for (Path file : files.toList()) {
+                    copy(file, target.resolve(source.relativize(file)));
+                }
+            }
+            return new NodeIdentity(owner[0], owner[1]);
+        } catch (IOException | UncheckedIOException e) {
+            throw new DataDirectoryException(source, "cannot be copied to " + target + ": " + e, e);
+        }
+    }
+
+    /** Copies no permissions, because a backup may be read-only. Reading the lock file would release the lock. */
+    private static void copy(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            Files.createDirectory(to);
+        } else if (!from.endsWith("LOCK")) {
+            try (InputStream content = Files.newInputStream(from)) {
+                Files.copy(content, to);
+            }
+        }
+    }
+}

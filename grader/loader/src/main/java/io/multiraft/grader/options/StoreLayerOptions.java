@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.options;
+
+import io.multiraft.grader.load.Layer;
+import picocli.CommandLine.Option;
+
+/** Options that choose the implementation of each layer of a shard server, and that of the client. */
+public class StoreLayerOptions extends ShardLayerOptions {
+
+    @Option(names = "--client", paramLabel = PARAMETER_LABEL)
+    private String client;
+
+    @Override
+    String optionFor(Layer layer) {
+        return layer == Layer.KV_CLIENT || layer == Layer.SHARD_CLIENT ? client : super.optionFor(layer);
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster.cli;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.client.KeyValueStore;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.export.KeySource;
+import io.multiraft.grader.listing.IncompleteException;
+import io.multiraft.grader.listing.KeyLister;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** A cluster that executes the commands of {@code ./lab kv}. Tells the user what a slow command is waiting for. */
+record ClusterConnection(Destination target, KeyValueStore store, int timeoutSeconds, Consumer<String> notices)
+        implements KeySource {
+
+    /** For many commands at once, and for large replies: an early retry would only add to the load. */
+    static final KvClientOptions BULK_OPTIONS = new KvClientOptions(
+            Duration.ofSeconds(1), KvClientOptions.DEFAULT.backoff(), KvClientOptions.DEFAULT.deadline());
+
+    KvResult execute(KvCommand command) {
+        return await(command, store.execute(command));
+    }
+
+    KvResult await(KvCommand command, Future<KvResult> result) {
+        return result.isDone()
+                ? BlockingKvClient.await(result)
+                : withNotice(command.getKey(), () -> BlockingKvClient.await(result));
+    }
+
+    private <T> T withNotice(ByteString key, Supplier<T> command) {
+        return WaitingNotice.execute(command, timeoutSeconds, () -> target.findMissing(key), notices);
+    }
+
+    @Override
+    public int bucketCount() {
+        if (!(target instanceof Destination.Sharded sharded)) {
+            return 1;
+        }
+        try (BlockingConfigClient client =
+                BlockingConfigClient.open(sharded.configServers(), Duration.ofSeconds(timeoutSeconds))) {
+            ConfigResult result =
+                    withNotice(ByteString.EMPTY, () -> client.execute(ConfigCommands.query(ConfigCommands.LATEST)));
+            if (result instanceof ConfigResult.Found found) {
+                return found.config().buckets().size();
+            }
+            throw new IncompleteException(Text.format(
+                    "cluster.query-failed", result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result));
+        }
+    }
+
+    @Override
+    public List<String> list(SortedSet<Integer> buckets, KeyLister lister) {
+        IntStream.range(0, lister.bucketCount())
+                .filter(bucket -> buckets.isEmpty() || buckets.contains(bucket))
+                .forEach(bucket -> lister.list(bucket, this::execute));
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.export;
+
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.listing.IncompleteException;
+import io.multiraft.grader.text.Text;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Where the lines of an export go. */
+public sealed interface ExportTarget extends Closeable {
+
+    /** Opens {@code file}; {@code -} is standard output. */
+    static ExportTarget open(Path file) throws IOException {
+        if (file.toString().equals("-") || file.equals(Path.of("/dev/stdout"))) {
+            return new Pipe(System.out, false);
+        } else if (Files.isDirectory(file)) {
+            throw new CannotRunException(Text.format("files.is-folder", file));
+        } else if (!Files.isDirectory(file.toAbsolutePath().getParent())) {
+            throw new CannotRunException(Text.format("export.no-folder", file));
+        } else if (!Files.exists(file)) {
+            return AtomicFile.create(file);
+        } else if (!Files.isWritable(file)) {
+            throw new AccessDeniedException(file.toString());
+        }
+        return Files.isRegularFile(file)
+                ? AtomicFile.create(file.toRealPath())
+                : new Pipe(new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8), true);
+    }
+
+    /** Adds whole lines. */
+    void write(byte[] lines) throws IOException;
+
+    /** Ends the export. Returns the file that has the lines, if there is one. */
+    Optional<Path> finish(boolean isComplete) throws IOException;
+
+    /** A stream, whose reader sees each line at once. */
+    record Pipe(PrintStream out, boolean ownsStream) implements ExportTarget {
+        @Override
+        public void write(byte[] lines) {
+            out.write(lines, 0, lines.length);
+            if (out.checkError()) {
+                throw new IncompleteException(Text.format("export.output-closed"));
+            }
+        }
+
+        @Override
+        public Optional<Path> finish(boolean isComplete) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void close() {
+            if (ownsStream) {
+                out.close();
+            }
+        }
+    }
+
+    /** A file that gets its name only when it is complete and synced, so that a failure keeps an earlier export. */
+    record AtomicFile(Path file, Path temporary, FileChannel channel) implements ExportTarget {
+        private static AtomicFile create(Path file) throws IOException {
+            Path temporary = Path.of(
+                    file + "." + Integer.toHexString(ThreadLocalRandom.current().nextInt()) + ".tmp");
+            FileChannel channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            temporary.toFile().deleteOnExit();
+            if (Files.exists(file)
+                    && Files.getFileStore(file).supportsFileAttributeView(PosixFileAttributeView.class)) {
+                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
+            }
+            return new AtomicFile(file, temporary, channel);
+        }
+
+        @Override
+        public void write(byte[] lines) throws IOException {
+            Channels.newOutputStream(channel).write(lines);
+        }
+
+        @Override
+        public Optional<Path> finish(boolean isComplete) throws IOException {
+            Path name = isComplete ? file : Path.of(file + ".incomplete");
+            channel.force(true);
+            channel.close();
+            FileAccess.move(temporary, name);
+            return Optional.of(name);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+            Files.deleteIfExists(temporary);
+        }
+    }
+}

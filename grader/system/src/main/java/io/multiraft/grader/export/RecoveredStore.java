@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.export;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.listing.IncompleteException;
+import io.multiraft.grader.listing.KeyLister;
+import io.multiraft.grader.listing.ListingStore;
+import io.multiraft.grader.listing.ScratchState;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.server.ServerDefinition;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.KvLayers;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.KvServer;
+import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.KvRequest;
+import io.multiraft.kv.rpc.KvServiceGrpc;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.node.TodoException;
+import io.multiraft.raft.RaftStatus;
+import io.multiraft.raft.Role;
+import io.multiraft.service.Application;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.ReplicatedService;
+import io.multiraft.service.ServiceFactory;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.service.State;
+import io.multiraft.shard.ShardLayers;
+import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.shard.rpc.TransferError;
+import io.multiraft.storage.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/** The store of one server after it has applied its whole log, read through the server's own code. */
+final class RecoveredStore {
+    private static final List<Address> NO_CONFIG_SERVERS = List.of(new Address("config"));
+    private static final int MAX_ATTEMPTS = 10;
+
+    private final ReadTrackingStorage storage;
+    private final OptionalLong gid;
+    private final KvStoreFactory stores;
+    private final Consumer<String> notices;
+    private final OfflineNode node;
+    private final SortedMap<Integer, BucketState> buckets = new TreeMap<>();
+    private final long clientId = ThreadLocalRandom.current().nextLong();
+    private ReplicatedService service;
+    private long lastSequence;
+    private int bucketCount = 1;
+
+    /** Runs the server on {@code data}, and changes it. {@code gid} is empty for a server of lab 2. */
+    RecoveredStore(
+            Storage data, GroupPosition position, OptionalLong gid, Implementations code, Consumer<String> notices) {
+        this.storage = new ReadTrackingStorage(data);
+        this.gid = gid;
+        this.stores = ListingStore.around(code.kvStore());
+        this.notices = notices;
+        this.node = new OfflineNode(define(position, code), storage);
+        applyWholeLog();
+        if (gid.isPresent()) {
+            queryBuckets();
+        }
+    }
+
+    private ServerDefinition define(GroupPosition position, Implementations code) {
+        ServiceFactory observed = (raft, members, application, options) -> {
+            service = code.service().create(raft, members, application, options);
+            return service;
+        };
+        return gid.isPresent()
+                ? new ShardLayers(code.raft(), observed, stores, code.shard())
+                        .define(gid.getAsLong(), position, NO_CONFIG_SERVERS, ShardOptions.DEFAULT)
+                : new KvLayers(code.raft(), observed, stores)
+                        .define(position, ServiceOptions.DEFAULT, KvLimits.DEFAULT);
+    }
+
+    /** The stored state lags the log, whose last entries may have been acknowledged. */
+    private void applyWholeLog() {
+        RaftStatus stored = service.status();
+        if (stored.term() == 0 || stored.lastIndex() == 0) {
+            throw new IncompleteException(Text.format("export.empty-log", Text.of("export.choose-code")));
+        } else if (!node.runUntil(() -> service.status().role() == Role.LEADER)) {
+            throw new IncompleteException(Text.format("export.not-a-voter"));
+        }
+        // A linearizable read makes a leader commit the entries of earlier terms.
+        execute(KvCommands.command(Operation.GET, "", ""));
+        if (!node.runUntil(() -> service.status().lastApplied() >= stored.lastIndex())) {
+            throw new IncompleteException(
+                    Text.format("export.log-not-applied", service.status().lastApplied(), stored.lastIndex()));
+        }
+        notices.accept(Text.format("export.end-of-log", stored.term(), stored.lastIndex()));
+    }
+
+    private void queryBuckets() {
+        int first = 0;
+        do {
+            StatusReply page = node.call(
+                    ShardKvServiceGrpc.getStatusMethod(),
+                    StatusRequest.newBuilder().setFirstBucket(first).build());
+            page.getBucketsList().forEach(state -> buckets.put(state.getBucket(), state));
+            bucketCount = Math.max(1, page.getBucketCount());
+            first = page.getNextBucket();
+        } while (first > 0);
+    }
+
+    int bucketCount() {
+        return bucketCount;
+    }
+
+    /** See {@link KeySource#list}. */
+    List<String> list(SortedSet<Integer> chosen, KeyLister lister) {
+        List<String> gaps = new ArrayList<>();
+        if (gid.isEmpty()) {
+            lister.list(0, this::execute);
+        } else if (chosen.isEmpty()) {
+            gaps.addAll(listServedBuckets(lister));
+        } else {
+            chosen.forEach(bucket -> listChosenBucket(bucket, lister));
+        }
+        findUnreadRecords().ifPresent(gaps::add);
+        return gaps;
+    }
+
+    private List<String> listServedBuckets(KeyLister lister) {
+        List<Integer> served = new ArrayList<>();
+        List<String> gaps = new ArrayList<>();
+        buckets.forEach((bucket, state) -> {
+            if (state.getStatus() == BucketStatus.SERVING) {
+                lister.list(bucket, this::execute);
+                served.add(bucket);
+            } else if (state.getStatus() == BucketStatus.PULLING) {
+                gaps.add(Text.format("export.bucket-not-received", bucket, state.getFromGid()));
+            }
+            if (hasFrozenCopy(state)) {
+                notices.accept(Text.format("export.frozen-copy-left-out", bucket));
+            }
+        });
+        notices.accept(
+                Text.format("export.served-buckets", gid.getAsLong(), served.size(), bucketCount, served.toString()));
+        return gaps;
+    }
+
+    private void listChosenBucket(int bucket, KeyLister lister) {
+        BucketState state = buckets.getOrDefault(bucket, BucketState.getDefaultInstance());
+        if (state.getStatus() == BucketStatus.SERVING) {
+            lister.list(bucket, this::execute);
+        } else if (hasFrozenCopy(state)) {
+            listFrozenCopy(
+                    bucket,
+                    state.getFrozenCopyVersion() > 0 ? state.getFrozenCopyVersion() : state.getVersion(),
+                    lister);
+        } else {
+            throw new IncompleteException(Text.format("export.bucket-not-here", bucket));
+        }
+    }
+
+    private static boolean hasFrozenCopy(BucketState state) {
+        return state.getStatus() == BucketStatus.FROZEN || state.getFrozenCopyVersion() > 0;
+    }
+
+    /** No Get reaches a frozen copy, so it is pulled as its next owner would. */
+    private void listFrozenCopy(int bucket, long version, KeyLister lister) {
+        notices.accept(Text.format("export.frozen-copy", bucket, version));
+        PullRequest.Builder request = PullRequest.newBuilder()
+                .setGid(buckets.get(bucket).getFrozenCopyNextGid())
+                .setBucket(bucket)
+                .setVersion(version);
+        Application<KvCommand> store = stores.create(KvLimits.DEFAULT);
+        PullReply reply;
+        do {
+            reply = node.call(ShardKvServiceGrpc.getPullMethod(), request.build());
+            if (reply.getError() != TransferError.OK) {
+                throw new IncompleteException(Text.format("export.pull-refused", bucket, reply.getError()));
+            }
+            State chunk = new ScratchState();
+            reply.getChunk().getRecordsList().forEach(record -> chunk.put(record.getKey(), record.getValue()));
+            store.stateReplaced(chunk);
+            lister.list(
+                    bucket,
+                    get -> resultOf(KvServer.toReply(
+                            new Outcome.Replied(store.execute(get, chunk).reply()))));
+            request.setCursor(reply.getChunk().getNextCursor());
+        } while (!reply.getChunk().getDone());
+    }
+
+    /** The start, the status and the listing have asked for everything that the code knows, except the sessions. */
+    private Optional<String> findUnreadRecords() {
+        try {
+            for (int scope = 0; scope < bucketCount; scope++) {
+                service.state().sessions(scope, ByteString.EMPTY).close();
+            }
+        } catch (TodoException e) {
+            // before step 2B, there are no sessions
+        }
+        long unread = storage.countUnreadRecords();
+        return unread == 0
+                ? Optional.empty()
+                : Optional.of(Text.format("export.unread-records", unread, Text.of("export.choose-code")));
+    }
+
+    private KvResult execute(KvCommand get) {
+        KvReply reply = send(get);
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && reply.getError() == ErrorCode.TIMEOUT; attempt++) {
+            reply = send(get);
+        }
+        return resultOf(reply);
+    }
+
+    private KvReply send(KvCommand get) {
+        lastSequence++;
+        return gid.isPresent()
+                ? node.call(
+                        ShardKvServiceGrpc.getDoCommandMethod(),
+                        ShardRequest.newBuilder()
+                                .setClientId(clientId)
+                                .setSequence(lastSequence)
+                                .setCommand(get)
+                                .build())
+                : node.call(
+                        KvServiceGrpc.getDoCommandMethod(),
+                        KvRequest.newBuilder()
+                                .setClientId(clientId)
+                                .setSequence(lastSequence)
+                                .setCommand(get)
+                                .build());
+    }
+
+    private static KvResult resultOf(KvReply reply) {
+        return switch (reply.getError()) {
+            case OK -> new KvResult.Found(reply.getValue());
+            case NO_SUCH_KEY -> new KvResult.NoSuchKey();
+            default -> new KvResult.GaveUp(reply.getError().name());
+        };
+    }
+}

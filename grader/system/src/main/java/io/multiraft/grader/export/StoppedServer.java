@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.export;
+
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.listing.KeyLister;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.storage.DataDirectoryException;
+import io.multiraft.host.storage.DirectoryCopy;
+import io.multiraft.host.storage.IdentityRecord;
+import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.kv.KvLayers;
+import io.multiraft.node.Address;
+import io.multiraft.shard.ShardLayers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The keys in the data directory of a stopped server. Works on a temporary copy, so the directory does not change. */
+public final class StoppedServer implements KeySource {
+    private final Path directory;
+    private final TemporaryFolder folder = new TemporaryFolder("lab-export-");
+    private final Path copy = folder.path().resolve("copy");
+    private final Thread cleanupAtExit = new Thread(folder::close);
+    private Optional<LevelDbStorage> storage = Optional.empty();
+    private RecoveredStore store;
+
+    private StoppedServer(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Whether {@code directory} belongs to a single server, and not to a whole cluster. */
+    public static boolean isDirectoryOfServer(Path directory) {
+        return Files.exists(directory.resolve("FORMAT"));
+    }
+
+    /**
+     * Opens a directory.
+     *
+     * @param code loads the implementation that has written it
+     * @param notices receives lines for the user that say what the directory contains
+     * @throws CannotRunException if it is in use, is damaged, or belongs to a server without keys
+     */
+    public static StoppedServer open(
+            Path directory, Function<List<Layer>, Implementations> code, Consumer<String> notices) {
+        StoppedServer server = new StoppedServer(directory);
+        Runtime.getRuntime().addShutdownHook(server.cleanupAtExit);
+        try {
+            server.recover(code, notices);
+            return server;
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    private void recover(Function<List<Layer>, Implementations> code, Consumer<String> notices) {
+        NodeIdentity owner = createCopy();
+        boolean isSharded = owner.kind().equals(ShardLayers.KIND);
+        if (!isSharded && !owner.kind().equals(KvLayers.KIND)) {
+            throw new CannotRunException(Text.format("export.server-without-keys", directory, owner));
+        }
+        try {
+            storage = Optional.of(LevelDbStorage.open(copy, owner, notices));
+        } catch (DataDirectoryException e) {
+            throw new CannotRunException(
+                    Text.format(
+                            "export.unusable-directory", e.getMessage().replace(copy.toString(), directory.toString())),
+                    e);
+        }
+        OptionalLong gid = isSharded
+                ? OptionalLong.of(
+                        Long.parseLong(owner.id().substring(0, owner.id().lastIndexOf('-'))))
+                : OptionalLong.empty();
+        store = new RecoveredStore(
+                storage.get(),
+                positionOf(IdentityRecord.readOrCreate(storage.get())),
+                gid,
+                code.apply(isSharded ? ProcessLayers.SHARD_SERVER : ProcessLayers.KV_SERVER),
+                notices);
+    }
+
+    private NodeIdentity createCopy() {
+        try {
+            return DirectoryCopy.create(directory, copy);
+        } catch (DataDirectoryException e) {
+            throw new CannotRunException(Text.format("export.unusable-directory", e.getMessage()), e);
+        }
+    }
+
+    /** Directories before format 6 name no members. These could not change then, so any will do. */
+    private static GroupPosition positionOf(Identity identity) {
+        return identity.getMembersCount() == 0
+                ? GroupPosition.of(
+                        1, Stream.of("n1", "n2", "n3").map(Address::new).toList())
+                : new GroupPosition(
+                        1,
+                        new Address(identity.getAddress()),
+                        identity.getMembersList().stream().map(Address::new).toList());
+    }
+
+    @Override
+    public int bucketCount() {
+        return store.bucketCount();
+    }
+
+    @Override
+    public List<String> list(SortedSet<Integer> buckets, KeyLister lister) {
+        return store.list(buckets, lister);
+    }
+
+    @Override
+    public void close() {
+        storage.ifPresent(LevelDbStorage::close);
+        Runtime.getRuntime().removeShutdownHook(cleanupAtExit);
+        folder.close();
+    }
+}

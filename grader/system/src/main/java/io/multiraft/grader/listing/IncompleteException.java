@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.listing;
+
+/** Not all keys could be read or written. The message is a single line for the user. */
+public final class IncompleteException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public IncompleteException(String message) {
+        super(message);
+    }
+}

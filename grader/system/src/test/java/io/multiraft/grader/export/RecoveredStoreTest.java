@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.export;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
+import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.listing.KeyLister;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.host.server.GroupPosition;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.raft.StateMachine;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.service.record.LoggedCommand;
+import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.group.GroupCommands;
+import io.multiraft.solutions.lab1.RaftNodeFactory;
+import io.multiraft.solutions.lab2.ReplicaFactory;
+import io.multiraft.solutions.lab2.StoreFactory;
+import io.multiraft.solutions.lab4.ShardKvFactory;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.Keys;
+import io.multiraft.storage.MemoryStorage;
+import io.multiraft.storage.Storage;
+import io.multiraft.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Exports the storage of a follower whose leader has vanished. */
+class RecoveredStoreTest {
+    private static final GroupPosition POSITION =
+            GroupPosition.of(1, Stream.of("n1", "n2", "n3").map(Address::new).toList());
+    private static final Implementations CODE = new Implementations(
+            type -> Stream.of(new RaftNodeFactory(), new ReplicaFactory(), new StoreFactory(), new ShardKvFactory())
+                    .filter(type::isInstance)
+                    .findFirst()
+                    .orElseThrow());
+
+    private final Storage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
+    private final List<String> notices = new ArrayList<>();
+    private final List<String> entries = new ArrayList<>();
+
+    /** The follower has these commands in its log, but knows only of the first that it is committed. */
+    private void receive(ByteString... commands) {
+        AppendEntriesRequest.Builder request =
+                AppendEntriesRequest.newBuilder().setTerm(1).setLeader("n2").setLeaderCommit(1);
+        for (ByteString command : commands) {
+            request.addEntriesBuilder()
+                    .setTerm(1)
+                    .setCommand(LoggedCommand.newBuilder()
+                            .setCommand(command)
+                            .build()
+                            .toByteString());
+        }
+        new OfflineNode(
+                        ProcessLayers.shardServer(CODE)
+                                .define(1, POSITION, List.of(new Address("c")), ShardOptions.DEFAULT),
+                        storage)
+                .call(RaftServiceGrpc.getAppendEntriesMethod(), request.build());
+    }
+
+    private static ByteString config(long version, Long... owners) {
+        return GroupCommands.adoptConfig(new Config(
+                version,
+                List.of(owners),
+                new TreeMap<>(Map.of(1L, POSITION.members(), 2L, List.of(new Address("other"))))));
+    }
+
+    /** Of two buckets, the key d is in bucket 0, and the key a in bucket 1. */
+    private static ByteString append(String key, String value) {
+        return GroupCommands.clientCommand(KvCommands.command(Operation.APPEND, key, value));
+    }
+
+    private List<String> export(Integer... buckets) {
+        entries.clear();
+        RecoveredStore store = new RecoveredStore(storage, POSITION, OptionalLong.of(1), CODE, notices::add);
+        return store.list(
+                new TreeSet<>(List.of(buckets)),
+                new KeyLister(
+                        store.bucketCount(),
+                        true,
+                        page -> page.forEach(entry -> entries.add(
+                                entry.getKey().concat(entry.getValue()).toStringUtf8()))));
+    }
+
+    @Test
+    void writesThatAreOnlyInTheLogAreExported() {
+        receive(config(1, 1L, 1L), append("a", "1"), append("d", "2"), append("a", "3"));
+        assertThat(export()).isEmpty();
+        assertThat(entries).containsExactly("d2", "a13");
+    }
+
+    @Test
+    void aFrozenCopyIsNamedAndExportedOnRequest() {
+        receive(config(1, 1L, 1L), append("a", "1"), append("d", "2"), config(2, 1L, 2L));
+        assertThat(export()).isEmpty();
+        assertThat(entries).containsExactly("d2");
+        assertThat(notices).anyMatch(line -> line.endsWith("--bucket 1"));
+        assertThat(export(1)).isEmpty();
+        assertThat(entries).containsExactly("a1");
+    }
+
+    @Test
+    void aBucketThatHasNotArrivedIsAGap() {
+        receive(config(1, 1L, 2L), append("d", "2"), config(2, 1L, 1L));
+        assertThat(export()).singleElement().asString().contains("bucket 1 is missing", "group 2");
+        assertThat(entries).containsExactly("d2");
+        assertThatThrownBy(() -> export(1)).hasMessageContaining("no complete copy");
+    }
+
+    @Test
+    void recordsOfOtherCodeAreAGap() {
+        receive(config(1, 1L, 1L));
+        storage.write(
+                Durability.DURABLE,
+                WriteBatch.put(StateMachine.KEYSPACE, Keys.ofText("record/b1/a"), Keys.ofText("1")));
+        assertThat(export()).singleElement().asString().contains("1 record that", "--impl");
+    }
+
+    @Test
+    void anEmptyDirectoryIsNotAnEmptyStore() {
+        assertThatThrownBy(this::export).hasMessageContaining("no log");
+    }
+}
