@@ -12,6 +12,7 @@ import io.multiraft.storage.ForwardingStorage;
 import io.multiraft.storage.Storage;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Finds records of the state machine that no code has asked for. Code that opens the directory of another
@@ -47,10 +48,11 @@ final class ReadTrackingStorage extends ForwardingStorage {
         }
     }
 
-    long countUnreadRecords() {
+    long countUnreadRecords(Predicate<ByteString> isIrrelevantValue) {
         try (Cursor records = super.scan(StateMachine.KEYSPACE, ByteString.EMPTY, ByteString.EMPTY)) {
             return Streams.stream(records)
                     .filter(record -> !requested.contains(text(record.key())))
+                    .filter(record -> !isIrrelevantValue.test(record.value()))
                     .count();
         }
     }

@@ -2,6 +2,8 @@
 package io.multiraft.grader.export;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.config.rpc.ConfigRecord;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.listing.ListingStore;
@@ -214,10 +216,19 @@ final class RecoveredStore {
         } catch (TodoException e) {
             // before step 2B, there are no sessions
         }
-        long unread = storage.countUnreadRecords();
+        long unread = storage.countUnreadRecords(this::isConfiguration);
         return unread == 0
                 ? Optional.empty()
                 : Optional.of(Text.format("export.unread-records", unread, Text.of("export.choose-code")));
+    }
+
+    /** A group may store an earlier configuration and never read it, as the reference of the first release did. */
+    private boolean isConfiguration(ByteString value) {
+        try {
+            return gid.isPresent() && ConfigRecord.parseFrom(value).getBucketsCount() == bucketCount;
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
     }
 
     private KvResult execute(KvCommand get) {

@@ -73,7 +73,8 @@ public final class StoppedServer implements KeySource {
             throw new CannotRunException(Text.format("export.server-without-keys", directory, owner));
         }
         try {
-            storage = Optional.of(LevelDbStorage.open(copy, owner, notices));
+            storage = Optional.of(
+                    LevelDbStorage.open(copy, owner, line -> notices.accept(Text.format("export.in-copy", line))));
         } catch (DataDirectoryException e) {
             throw new CannotRunException(
                     Text.format(

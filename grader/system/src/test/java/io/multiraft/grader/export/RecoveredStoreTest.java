@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
+import io.multiraft.config.ConfigEncoding;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.load.Implementations;
@@ -126,6 +127,18 @@ class RecoveredStoreTest {
                 Durability.DURABLE,
                 WriteBatch.put(StateMachine.KEYSPACE, Keys.ofText("record/b1/a"), Keys.ofText("1")));
         assertThat(export()).singleElement().asString().contains("1 record that", "--impl");
+    }
+
+    @Test
+    void anUnusedConfigurationIsNoGap() {
+        receive(config(1, 1L, 1L));
+        storage.write(
+                Durability.DURABLE,
+                WriteBatch.put(
+                        StateMachine.KEYSPACE,
+                        Keys.ofText("record/config/last"),
+                        ConfigEncoding.encode(Config.initial(2)).toByteString()));
+        assertThat(export()).isEmpty();
     }
 
     @Test
