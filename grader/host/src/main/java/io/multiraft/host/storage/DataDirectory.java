@@ -32,7 +32,7 @@ final class DataDirectory implements AutoCloseable {
     static final String DATABASE = "db";
 
     /** Hidden files, and what operating systems put into a new volume or a folder that somebody has looked at. */
-    private static final Pattern SYSTEM_FILE = Pattern.compile(
+    static final Pattern SYSTEM_FILE = Pattern.compile(
             "(?i)\\..*|lost\\+found|System Volume Information|\\$RECYCLE\\.BIN|Thumbs\\.db|desktop\\.ini|@eaDir|#recycle");
 
     /**

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.common.io.MoreFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** Copies the data directory of a stopped server. Opening the original would change it, and perhaps migrate it. */
 public final class DirectoryCopy {
@@ -27,14 +25,11 @@ public final class DirectoryCopy {
                 throw new DataDirectoryException(source, "has no FORMAT file that names the node that owns it");
             }
             Closeable lock = DataDirectory.lockForReading(source);
-            try (lock;
-                    Stream<Path> files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
-                for (Path file : files.toList()) {
-                    copy(file, target.resolve(source.relativize(file)));
-                }
+            try (lock) {
+                copy(source, target);
             }
             return new NodeIdentity(owner[0], owner[1]);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw new DataDirectoryException(source, "cannot be copied to " + target + ": " + e, e);
         }
     }
@@ -43,6 +38,12 @@ public final class DirectoryCopy {
     private static void copy(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
             Files.createDirectory(to);
+            for (Path entry : MoreFiles.listFiles(from)) {
+                String name = entry.getFileName().toString();
+                if (!DataDirectory.SYSTEM_FILE.matcher(name).matches()) {
+                    copy(entry, to.resolve(name));
+                }
+            }
         } else if (!from.endsWith("LOCK")) {
             try (InputStream content = Files.newInputStream(from)) {
                 Files.copy(content, to);

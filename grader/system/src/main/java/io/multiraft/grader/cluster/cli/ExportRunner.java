@@ -45,7 +45,8 @@ final class ExportRunner extends CommandOutput {
 
     /** Prints all keys. Returns the exit code. */
     int printKeys() {
-        try (ExportTarget.Pipe target = new ExportTarget.Pipe(System.out, false)) {
+        ExportTarget.Pipe target = new ExportTarget.Pipe(System.out, false);
+        try {
             return list(false, page -> target.write(linesOf(page, JsonLine::formatKey)))
                     ? ExitCode.OK
                     : ExitCode.FAILURE;
