@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.mutants.BadPatchException;
+import io.multiraft.grader.mutants.PatchFile;
+import io.multiraft.grader.mutants.PatchedReference;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
@@ -109,19 +112,25 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
     }
 
     private static void writePatchedReferenceTo(Path repository, String referencePatch) throws IOException {
-        String patch = referencePatch.replace("io.multiraft.solutions.lab", "io.multiraft.lab");
+        Map<Path, String> changed = changedFiles(Files.createDirectories(repository), referencePatch);
         for (int lab = 1; lab <= LAYER_OPTIONS.size(); lab++) {
-            String folder = StudentCode.folderOf("lab" + lab);
-            FileAccess.writeAll(repository.resolve(folder), SampleFiles.solved("lab" + lab));
-            patch = patch.replace(referenceOf(lab) + "/", folder);
+            Path folder = repository.resolve(StudentCode.folderOf("lab" + lab));
+            Path reference = HOME.resolve(referenceOf(lab));
+            FileAccess.writeAll(folder, SampleFiles.solved("lab" + lab));
+            Maps.filterKeys(changed, file -> file.startsWith(reference))
+                    .forEach((file, text) -> FileAccess.write(
+                            folder.resolve(reference.relativize(file)),
+                            text.replace("io.multiraft.solutions.lab", "io.multiraft.lab")));
         }
-        Path converted = Files.writeString(repository.resolve("submission.patch"), patch);
-        Process git = new ProcessBuilder("git", "apply", converted.toString())
-                .directory(repository.toFile())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(git.getInputStream()).isEmpty();
-        assertThat(git.onExit().join().exitValue()).isZero();
+    }
+
+    private static Map<Path, String> changedFiles(Path folder, String patch) throws IOException {
+        Path file = Files.writeString(folder.resolve("submission.patch"), patch);
+        try {
+            return new PatchedReference(HOME).changedFiles(PatchFile.read(file, PatchFile.Kind.VARIANT), "lab4");
+        } catch (BadPatchException e) {
+            throw new AssertionError("the patch " + e.getMessage(), e);
+        }
     }
 
     private static String referenceOf(int lab) {

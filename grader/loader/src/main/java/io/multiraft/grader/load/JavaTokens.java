@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Strings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -31,9 +33,14 @@ public final class JavaTokens {
             return !text.isEmpty() && Character.isJavaIdentifierStart(text.codePointAt(0));
         }
 
+        /** Whether this is a comment of any form. */
+        public boolean isComment() {
+            return text.startsWith("//") || text.startsWith("/*");
+        }
+
         /** Whether this is written for people: a comment or a string. */
         public boolean isProse() {
-            return text.startsWith("//") || text.startsWith("/*") || text.startsWith("\"");
+            return isComment() || text.startsWith("\"");
         }
 
         /** The same token with another text. */
@@ -50,9 +57,10 @@ public final class JavaTokens {
         Matcher token = TOKEN.matcher(source);
         int line = 0;
         while (token.lookingAt()) {
-            String text = token.group("text") == null ? "" : token.group("text");
-            line += lineBreaks(token.group("space"));
-            tokens.add(new Token(line, token.group("space"), text));
+            String text = Strings.nullToEmpty(token.group("text"));
+            String space = token.group("space");
+            line += lineBreaks(space);
+            tokens.add(new Token(line, space, text));
             line += lineBreaks(text);
             if (text.isEmpty()) {
                 break;
@@ -63,7 +71,7 @@ public final class JavaTokens {
     }
 
     private static int lineBreaks(String text) {
-        return (int) text.chars().filter(character -> character == '\n').count();
+        return CharMatcher.is('\n').countIn(text);
     }
 
     /** The source code that {@code tokens} were read from. */

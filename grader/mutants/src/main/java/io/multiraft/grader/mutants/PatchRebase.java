@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,16 +12,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * Rewrites patches of an old version of the reference so that they apply to the present one. Each patched file is the
  * result of a three-way merge: the old version is the base, and the present version is merged with the patched old one.
+ * A patch that still applies and compiles is never rewritten.
  */
 public final class PatchRebase implements AutoCloseable {
-    private static final int CONTEXT_LINES = 3;
-
     /**
      * A git pathspec that excludes the skeletons. Git could otherwise report a file of the reference as a renamed
      * skeleton.
@@ -41,7 +45,13 @@ public final class PatchRebase implements AutoCloseable {
     private final Renames renames;
     private final PatchedReference reference;
     private final TemporaryFolder folder = new TemporaryFolder("lab-patches");
-    private final Map<String, String> movedFiles;
+
+    /** The present names of the files that have changed or moved since the commit, by their old names. */
+    private final Map<String, String> changedFiles = new HashMap<>();
+
+    private final Set<String> filesWithNewCode = new HashSet<>();
+    private final Map<String, SourceText> oldVersions = new HashMap<>();
+    private final ChangedDeclarations declarations = new ChangedDeclarations();
 
     /**
      * Prepares to rewrite patches that apply to {@code commit}.
@@ -55,44 +65,42 @@ public final class PatchRebase implements AutoCloseable {
         this.commit = commit;
         this.renames = renames;
         this.reference = new PatchedReference(home);
-        this.movedFiles = new HashMap<>();
-        git(home, "diff", "--name-status", "-M", "--diff-filter=R", commit, "--", ".", NO_SKELETONS)
+        git(home, "diff", "--name-status", "-M", commit, "--", "solutions/src/main", "lab*/src/main/*", NO_SKELETONS)
                 .lines()
                 .map(line -> line.split("\t", -1))
-                .forEach(columns -> movedFiles.put(columns[1], columns[2]));
+                .filter(columns -> columns[1].matches(".*\\.(java|proto)") && !columns[0].equals("A"))
+                .forEach(columns -> recordChange(columns[1], columns[columns.length - 1]));
+    }
+
+    private void recordChange(String oldName, String newName) {
+        changedFiles.put(oldName, newName);
+        SourceText before = oldVersion(oldName);
+        SourceText now = presentVersion(presentName(oldName));
+        if (!before.code().equals(now.code())) {
+            filesWithNewCode.add(oldName);
+            declarations.add(oldName, before.text(), now.text());
+        }
     }
 
     /** Rewrites the patch in {@code entry} if necessary. */
     public Result rebase(PatchRepository.Entry entry, PatchFile.Kind kind) {
         try {
-            List<String> lines = Files.readAllLines(entry.file());
-            int diffStart = UnifiedDiffParser.diffStart(lines);
+            PatchFile patch = PatchFile.read(entry.file(), kind);
+            if (stillWorks(patch, entry.lab())) {
+                return new Result(false, List.of());
+            }
+            List<String> lines = TextFile.read(entry.file()).lines().toList();
+            List<String> rebased = new ArrayList<>(lines.subList(0, UnifiedDiffParser.diffStart(lines)));
             List<String> problems = new ArrayList<>();
-            List<String> rebased = new ArrayList<>(lines.subList(0, diffStart));
-            Path old =
-                    Files.createDirectories(folder.path().resolve(entry.lab()).resolve(entry.id()));
-            List<String> files = extract(lines.subList(diffStart, lines.size()), old);
-            Map<String, String> before = new HashMap<>();
-            for (String file : files) {
-                before.put(file, Files.exists(old.resolve(file)) ? Files.readString(old.resolve(file)) : "");
+            for (UnifiedDiffFile diff : patch.changes()) {
+                rebased.addAll(rebasedDiff(FileChange.of(diff), problems));
             }
-            git(
-                    old,
-                    "apply",
-                    "--whitespace=nowarn",
-                    entry.file().toAbsolutePath().toString());
-            for (String file : files) {
-                String patched = Files.exists(old.resolve(file)) ? Files.readString(old.resolve(file)) : "";
-                rebased.addAll(rebasedDiff(file, before.get(file), patched, problems));
-            }
-            boolean changed = !rebased.equals(lines);
-            if (problems.isEmpty() && changed) {
-                Path draft = old.resolve("rebased.patch");
-                Files.write(draft, rebased);
-                reference.compile(PatchFile.read(draft, kind), entry.lab(), old.resolve("compiled"));
+            if (problems.isEmpty()) {
+                Path draft = Files.write(newFolder().resolve("rebased.patch"), rebased);
+                reference.compile(PatchFile.read(draft, kind), entry.lab(), newFolder());
                 Files.copy(draft, entry.file(), StandardCopyOption.REPLACE_EXISTING);
             }
-            return new Result(changed, problems);
+            return new Result(true, problems);
         } catch (BadPatchException | IllegalArgumentException e) {
             return new Result(true, List.of(e.getMessage()));
         } catch (IOException e) {
@@ -105,63 +113,115 @@ public final class PatchRebase implements AutoCloseable {
         folder.close();
     }
 
-    /**
-     * For each file that {@code diff} changes, writes the old version to the folder {@code target}. Returns the names
-     * of these files.
-     */
-    private List<String> extract(List<String> diff, Path target) throws IOException {
-        List<String> files = new ArrayList<>();
-        for (int i = 0; i + 1 < diff.size(); i++) {
-            if (diff.get(i).startsWith("--- ") && diff.get(i + 1).startsWith("+++ ")) {
-                String from = fileName(diff.get(i));
-                files.add(from.equals("/dev/null") ? fileName(diff.get(i + 1)) : from);
-                if (!from.equals("/dev/null")) {
-                    Files.createDirectories(target.resolve(from).getParent());
-                    Files.writeString(target.resolve(from), git(home, "show", commit + ":" + from));
+    /** Compiling is slow, so a patch is compiled only if the code of its files or a name that it uses has changed. */
+    private boolean stillWorks(PatchFile patch, String lab) throws IOException {
+        try {
+            reference.changedFiles(patch, lab);
+            boolean isAffected = false;
+            for (UnifiedDiffFile diff : patch.changes()) {
+                FileChange change = FileChange.of(diff);
+                if (wasAmbiguous(change) && !agreesWithMerge(change)) {
+                    return false; // its own place has changed, and it now matches only similar code elsewhere
                 }
+                isAffected |= filesWithNewCode.contains(change.name());
+                isAffected |= change.hunks().stream()
+                        .flatMap(hunk -> hunk.after().code().stream())
+                        .anyMatch(name -> declarations.isRemoved(name) || renames.hasOldName(name));
             }
+            if (isAffected) {
+                reference.compile(patch, lab, newFolder());
+            }
+            return true;
+        } catch (BadPatchException e) {
+            return false;
         }
-        return files;
     }
 
-    private static String fileName(String header) {
-        return header.substring(4).replaceAll("\t.*", "").replaceFirst("^[ab]/", "");
+    private boolean wasAmbiguous(FileChange change) {
+        try {
+            if (!filesWithNewCode.contains(change.name())) {
+                return false;
+            }
+            change.applyTo(oldVersion(change.name()));
+            return !change.isUnambiguous(oldVersion(change.name()));
+        } catch (BadPatchException e) {
+            return false; // the patch is newer than the commit
+        }
+    }
+
+    private boolean agreesWithMerge(FileChange change) throws IOException, BadPatchException {
+        SourceText now = presentVersion(change.name());
+        return merged(change, now, new ArrayList<>())
+                .code()
+                .equals(change.applyTo(now).code());
+    }
+
+    private SourceText oldVersion(String file) {
+        return oldVersions.computeIfAbsent(file, name -> SourceText.of(git(home, "show", commit + ":" + name)));
+    }
+
+    private SourceText presentVersion(String file) {
+        return SourceText.of(Files.exists(home.resolve(file)) ? TextFile.read(home.resolve(file)) : "");
+    }
+
+    private String presentName(String file) {
+        return renames.findFile(file).orElse(changedFiles.getOrDefault(file, file));
+    }
+
+    private Path newFolder() throws IOException {
+        return Files.createTempDirectory(folder.path(), "patch");
     }
 
     /** The diff of one file for the present version. Adds conflicts to {@code problems}. */
-    private List<String> rebasedDiff(String file, String before, String patched, List<String> problems)
-            throws IOException {
-        String target = renames.findFile(file).orElse(movedFiles.getOrDefault(file, file));
-        String type = file.substring(file.lastIndexOf('/') + 1).replace(".java", "");
-        boolean isNew = before.isEmpty();
-        if (!isNew && !Files.exists(home.resolve(target))) {
+    private List<String> rebasedDiff(FileChange change, List<String> problems) throws IOException, BadPatchException {
+        String target = presentName(change.name());
+        if (!change.isNewFile() && !Files.exists(home.resolve(target))) {
             problems.add(target + " does not exist any more");
             return List.of();
         }
-        String now = isNew ? "" : Files.readString(home.resolve(target));
-        SourceUpdate update = new SourceUpdate(before, now, name -> renames.find(type, before, name));
-        String merged = merge(target, now, update.base(), update.applyTo(patched), problems);
-        List<String> lines = now.lines().toList();
-        return UnifiedDiffUtils.generateUnifiedDiff(
-                isNew ? "/dev/null" : "a/" + target,
-                patched.isEmpty() ? "/dev/null" : "b/" + target,
-                lines,
-                DiffUtils.diff(lines, merged.lines().toList()),
-                CONTEXT_LINES);
+        SourceText now = change.isNewFile() ? SourceText.of("") : presentVersion(target);
+        return FileChange.diff(target, now, merged(change, now, problems));
     }
 
-    /** Merges by lines. Adds a description of all conflicts to {@code problems}. */
-    private String merge(String file, String now, String base, String patched, List<String> problems)
-            throws IOException {
-        Path merge = Files.createTempDirectory(folder.path(), "merge");
-        Files.writeString(merge.resolve("now"), now);
-        Files.writeString(merge.resolve("base"), base);
-        Files.writeString(merge.resolve("patched"), patched);
-        String merged = git(merge, "merge-file", "-p", "-q", "--diff3", "now", "base", "patched");
-        if (merged.lines().anyMatch("<<<<<<< now"::equals)) {
-            problems.add(file + ": the patch and the new version change the same lines:\n" + conflicts(merged));
+    /** The present version with the change. After a conflict, merges again without the comments. */
+    private SourceText merged(FileChange change, SourceText now, List<String> problems)
+            throws IOException, BadPatchException {
+        SourceText before = change.isNewFile() ? SourceText.of("") : oldVersion(change.name());
+        SourceText patched = applyToOldVersion(change, before);
+        String merged = merge(change.name(), now.text(), before.text(), patched.text());
+        if (conflicts(merged).isEmpty()) {
+            return SourceText.of(merged);
         }
-        return merged;
+        String code = merge(change.name(), now.withoutComments(), before.withoutComments(), patched.withoutComments());
+        if (conflicts(code).isEmpty()) {
+            return new Hunk(0, now, SourceText.of(code)).applyToCode(now, 0);
+        }
+        problems.add(presentName(change.name()) + ": the patch and the new version change the same lines:\n"
+                + conflicts(code));
+        return now;
+    }
+
+    private SourceText applyToOldVersion(FileChange change, SourceText before) throws BadPatchException {
+        try {
+            return change.applyTo(before);
+        } catch (BadPatchException e) {
+            throw new BadPatchException("does not apply to " + change.name() + " of " + commit
+                    + "; name the commit for which the patch was written");
+        }
+    }
+
+    /** Merges by lines, after it has given the two old texts the present names. The result may have conflicts. */
+    private String merge(String file, String now, String before, String patched) throws IOException {
+        String type = file.substring(file.lastIndexOf('/') + 1).replace(".java", "");
+        Function<String, Optional<String>> listedName = name -> renames.find(type, before, name);
+        BiPredicate<String, String> isRename = (oldName, newName) -> declarations.isRename(oldName, newName)
+                || listedName.apply(oldName).equals(Optional.of(newName));
+        SourceUpdate update = new SourceUpdate(before, now, isRename, listedName);
+        Path merge = newFolder();
+        Files.writeString(merge.resolve("now"), now);
+        Files.writeString(merge.resolve("base"), update.base());
+        Files.writeString(merge.resolve("patched"), update.applyTo(patched));
+        return git(merge, "merge-file", "-p", "-q", "--diff3", "now", "base", "patched");
     }
 
     private static String conflicts(String merged) {

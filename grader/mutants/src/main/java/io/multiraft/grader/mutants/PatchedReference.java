@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
@@ -16,30 +15,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Applies patches to copies of the reference, and of the given code that it uses, and compiles them. Given code is the
  * code that students get and do not write.
  */
-final class PatchedReference {
+public final class PatchedReference {
     private static final String JAVA_FOLDER = "src/main/java";
     private static final String SOURCES = "solutions/" + JAVA_FOLDER;
-    private static final String NO_FILE = "/dev/null";
 
     private final Path home;
     private final LayerCompiler compiler;
 
+    /** By their content; many patches change the same file. */
+    private final Map<String, SourceText> originals = new ConcurrentHashMap<>();
+
     /** Uses the reference of the repository {@code home}. */
-    PatchedReference(Path home) {
+    public PatchedReference(Path home) {
         this.home = home;
         this.compiler = new LayerCompiler(home);
     }
@@ -154,37 +154,27 @@ final class PatchedReference {
     }
 
     /** The new content of each file that {@code patch} changes; empty if the file is deleted. */
-    Map<Path, String> changedFiles(PatchFile patch, String lab) throws BadPatchException {
+    public Map<Path, String> changedFiles(PatchFile patch, String lab) throws BadPatchException {
         Map<Path, String> changed = new HashMap<>();
-        for (UnifiedDiffFile change : patch.changes()) {
-            Path file = fileOf(nameOf(change), lab);
-            boolean isNewFile = NO_FILE.equals(change.getFromFile());
+        for (UnifiedDiffFile diff : patch.changes()) {
+            FileChange change = FileChange.of(diff);
+            Path file = fileOf(change.name(), lab);
+            boolean isNewFile = change.isNewFile();
             if (isNewFile == Files.exists(file)) {
                 throw new BadPatchException(
-                        "changes " + nameOf(change) + ", which " + (isNewFile ? "exists already" : "does not exist"));
+                        "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
             String before = isNewFile ? "" : TextFile.read(file);
-            String after = apply(change, before);
+            String after = change.applyTo(originals.computeIfAbsent(before, SourceText::of))
+                    .text();
             if (after.equals(before)) {
-                throw new BadPatchException("changes nothing in " + nameOf(change));
+                throw new BadPatchException("changes nothing in " + change.name());
             }
             if (changed.put(file, after) != null) {
-                throw new BadPatchException("changes " + nameOf(change) + " twice");
+                throw new BadPatchException("changes " + change.name() + " twice");
             }
         }
         return changed;
-    }
-
-    private static String nameOf(UnifiedDiffFile change) throws BadPatchException {
-        String from = change.getFromFile();
-        String to = change.getToFile();
-        if (from == null || to == null) {
-            throw new BadPatchException("has a section without the lines \"---\" and \"+++\"");
-        }
-        if (!from.equals(to) && !from.equals(NO_FILE) && !to.equals(NO_FILE)) {
-            throw new BadPatchException("renames " + from + ", which is not supported");
-        }
-        return to.equals(NO_FILE) ? from : to;
     }
 
     private Path fileOf(String name, String lab) throws BadPatchException {
@@ -205,37 +195,5 @@ final class PatchedReference {
         Path sources = home.resolve(layer.module()).resolve(JAVA_FOLDER);
         return file.startsWith(sources)
                 && !file.startsWith(sources.resolve("io/multiraft").resolve(layer.lab()));
-    }
-
-    /**
-     * Applies all hunks in order. Their context lines must match exactly, but the line numbers may be outdated: like
-     * git, this method uses the matching lines that are closest to the expected ones.
-     */
-    private static String apply(UnifiedDiffFile change, String before) throws BadPatchException {
-        List<AbstractDelta<String>> hunks = change.getPatch().getDeltas();
-        if (hunks.isEmpty()) {
-            throw new BadPatchException("has no hunk for " + nameOf(change));
-        }
-        List<String> lines = before.lines().toList();
-        List<String> after = new ArrayList<>();
-        int end = 0; // index of the first line after the previous hunk
-        int shift = 0; // actual position of the previous hunk minus the position in its header
-        for (AbstractDelta<String> hunk : hunks) {
-            List<String> expected = hunk.getSource().getLines();
-            int position = hunk.getSource().getPosition() + shift;
-            int start = IntStream.rangeClosed(end, lines.size() - expected.size())
-                    .filter(index ->
-                            lines.subList(index, index + expected.size()).equals(expected))
-                    .boxed()
-                    .min(Comparator.comparingInt(index -> Math.abs(index - position)))
-                    .orElseThrow(() -> new BadPatchException("does not apply to " + change.getToFile()
-                            + ": context lines of a hunk do not match the file"));
-            after.addAll(lines.subList(end, start));
-            after.addAll(hunk.getTarget().getLines());
-            end = start + expected.size();
-            shift = start - hunk.getSource().getPosition();
-        }
-        after.addAll(lines.subList(end, lines.size()));
-        return after.isEmpty() ? "" : String.join("\n", after) + "\n";
     }
 }

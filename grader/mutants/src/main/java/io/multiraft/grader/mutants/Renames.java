@@ -91,6 +91,10 @@ public final class Renames {
         return found.size() == 1 ? Optional.of(found.iterator().next()) : Optional.empty();
     }
 
+    boolean hasOldName(String name) {
+        return renames.stream().anyMatch(rename -> rename.oldName().equals(name));
+    }
+
     /** The new path of the file {@code path}, if the table renames the type that the file declares. */
     Optional<String> findFile(String path) {
         for (Rename rename : renames) {

@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -23,6 +24,7 @@ final class SourceUpdate {
     private final String oldText;
     private final List<Token> oldVersion;
     private final List<Token> newVersion;
+    private final BiPredicate<String, String> isRename;
     private final Function<String, Optional<String>> findNewName;
     /** The tokens of the old version as the new version writes them. */
     private final List<Token> updated = new ArrayList<>();
@@ -32,13 +34,19 @@ final class SourceUpdate {
     /**
      * Compares the old and the new version of a file.
      *
+     * @param isRename whether an old identifier and the new one in its place mean the same
      * @param findNewName a function that finds the new name of an identifier; the fallback if comparing the two
      *     versions does not reveal how the identifier was renamed in the same {@link #role}
      */
-    SourceUpdate(String oldVersion, String newVersion, Function<String, Optional<String>> findNewName) {
+    SourceUpdate(
+            String oldVersion,
+            String newVersion,
+            BiPredicate<String, String> isRename,
+            Function<String, Optional<String>> findNewName) {
         this.oldText = oldVersion;
         this.oldVersion = JavaTokens.of(oldVersion);
         this.newVersion = JavaTokens.of(newVersion);
+        this.isRename = isRename;
         this.findNewName = findNewName;
         for (AbstractDelta<String> delta : compare(texts(this.oldVersion), texts(this.newVersion))) {
             update(
@@ -69,7 +77,9 @@ final class SourceUpdate {
             Token newToken = oldSize == newSize ? newVersion.get(newIndex + i) : oldToken;
             boolean isCounterpart = oldSize == newSize
                     && (oldToken.text().equals(newToken.text())
-                            || (oldToken.isName() && newToken.isName())
+                            || (oldToken.isName()
+                                    && newToken.isName()
+                                    && isRename.test(oldToken.text(), newToken.text()))
                             || (oldToken.isProse() && newToken.isProse()));
             hasCounterpart.set(updated.size(), isCounterpart);
             updated.add(isCounterpart ? newToken : oldToken);

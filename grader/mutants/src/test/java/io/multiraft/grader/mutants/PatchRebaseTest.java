@@ -75,6 +75,39 @@ class PatchRebaseTest {
     }
 
     @Test
+    void aPatchThatStillAppliesIsNotRewritten() throws Exception {
+        String before = Files.readString(entry.file());
+        changeQuorum(
+                "    static int majority(int members) {", "    // new\n    static int majority(int members) { // new");
+        changeQuorum("ascending", "sorted");
+        assertThat(rebase()).isEqualTo(new PatchRebase.Result(false, List.of()));
+        assertThat(entry.file()).hasContent(before);
+    }
+
+    @Test
+    void newCommentsOnThePatchedLineAreNoConflictAndASecondRunChangesNothing() throws Exception {
+        changeQuorum("members / 2 + 1;", "members /* all */ / 2 + 1; // rounds down");
+        changeQuorum("members", "servers");
+        assertThat(rebase()).isEqualTo(new PatchRebase.Result(true, List.of()));
+        assertThat(Files.readAllLines(entry.file()))
+                .filteredOn(line -> line.matches("[-+]( .*)?"))
+                .containsExactly(
+                        "-        return servers /* all */ / 2 + 1; // rounds down", "+        return servers / 2;");
+        assertThat(rebase()).isEqualTo(new PatchRebase.Result(false, List.of()));
+    }
+
+    @Test
+    void aPatchThatAppliesButAddsAnOldNameIsRewritten() throws Exception {
+        Files.writeString(
+                entry.file(),
+                header("VOTE_ONCE") + diff("Inflights.java", "lastIndices.clear();", "add(MAX_REQUESTS);"));
+        Path inflights = repository.resolve(QUORUM).resolveSibling("Inflights.java");
+        Files.writeString(inflights, Files.readString(inflights).replace("MAX_REQUESTS", "LIMIT"));
+        assertThat(rebase().problems()).isEmpty();
+        assertThat(entry.file()).content().contains("+        add(LIMIT);");
+    }
+
+    @Test
     void aConflictIsReportedAndThePatchStays() throws Exception {
         String before = Files.readString(entry.file());
         changeQuorum("members / 2 + 1", "(members + 2) / 2");

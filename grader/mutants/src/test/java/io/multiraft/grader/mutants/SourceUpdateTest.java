@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Old code, and patched copies of it, get the names and comments of the new version. */
 class SourceUpdateTest {
@@ -35,7 +37,48 @@ class SourceUpdateTest {
             """;
 
     private final SourceUpdate update = new SourceUpdate(
-            OLD, NEW, name -> Optional.ofNullable(Map.of("first", "firstIndex").get(name)));
+            OLD,
+            NEW,
+            declarations(OLD, NEW)::isRename,
+            name -> Optional.ofNullable(Map.of("first", "firstIndex").get(name)));
+
+    private static ChangedDeclarations declarations(String before, String after) {
+        ChangedDeclarations declarations = new ChangedDeclarations();
+        declarations.add("Log.java", before, after);
+        return declarations;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FAST, SLOW", "FAST, timing", "Durability.DURABLE, Durability.RELAXED", "true, false", "first(), last()"
+    })
+    void aReplacedUseIsNoRename(String oldUse, String newUse) {
+        String template = """
+                class Log {
+                    int FAST, SLOW;
+                    void send() {
+                        %s
+                        call(%s);
+                    }
+                    void retry() {
+                        %s
+                    }
+                }
+                """;
+        String before = template.formatted("", oldUse, "");
+        String after = template.formatted("int timing;", newUse, "");
+        SourceUpdate replaced =
+                new SourceUpdate(before, after, declarations(before, after)::isRename, name -> Optional.empty());
+        assertThat(replaced.applyTo(template.formatted("", oldUse, "again(" + oldUse + ");")))
+                .contains("again(" + oldUse + ");");
+    }
+
+    @Test
+    void aRenamedFieldOfAMessageRenamesItsAccessors() {
+        ChangedDeclarations declarations = new ChangedDeclarations();
+        declarations.add("a.proto", "int64 term = 1; int64 kept_gid = 2;", "int64 term = 1; int64 next_gid = 2;");
+        assertThat(declarations.isRename("getKeptGid", "getNextGid")).isTrue();
+        assertThat(declarations.isRename("getTerm", "getNextGid")).isFalse();
+    }
 
     @Test
     void theOldVersionBecomesTheNewOneIfOnlyNamesAndCommentsChanged() {
