@@ -16,10 +16,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A student who has completed the first steps of a lab gets all points for them, and no points for later steps. */
 class CumulativeStepsTest {
+    // The last stages of labs 2 to 4 are the reference itself (see StagesTest), which other tests grade.
+
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
 
     // All gradings share their processes, in which the simulator is then compiled only once.
@@ -42,25 +45,39 @@ class CumulativeStepsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "2A", "2B", "2C", "2D"})
+    @ValueSource(strings = {"", "2A", "2B", "2C"})
     void completedStepsOfLab2EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab2");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "3A", "3B", "3C"})
+    @ValueSource(strings = {"", "3A", "3B"})
     void completedStepsOfLab3EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab3");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "4A", "4B", "4C", "4D"})
+    @ValueSource(strings = {"", "4A", "4B", "4C"})
     void completedStepsOfLab4EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab4");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0A, 0A 1A", "1E, 1E 1F", "1F, 1E 1F 1G", "1G, 1E 1F 1G"})
+    void completedOptionalStepsEarnTheirPoints(String lastStep, String steps) {
+        List<String> targets = List.of(steps.split(" "));
+        assertThat(grade(lastStep, "lab1", targets).allSteps())
+                .hasSameSizeAs(targets)
+                .allSatisfy(step -> assertThat(step.status())
+                        .as(step.step())
+                        .isEqualTo(
+                                step.step().compareTo(lastStep) <= 0
+                                        ? GradeReport.Status.PASSED
+                                        : GradeReport.Status.NOT_STARTED));
+    }
+
     /** Grades a student who has completed {@code lab} up to {@code lastStep}. Earlier labs are those of the reference. */
-    private void assertPointsUpTo(String lastStep, String lab) {
+    private GradeReport grade(String lastStep, String lab, List<String> targets) {
         Path repository = folder.resolve("repo");
         for (String each : Skeleton.labs(HOME)) {
             new SkeletonFolder(repository)
@@ -70,11 +87,14 @@ class CumulativeStepsTest {
         for (Layer layer : LabDescription.named(lab).layers()) {
             choice = layer.belongsTo(lab) ? choice : choice.with(layer, "reference");
         }
-        List<TestCase> tests = TestCase.withRandomRuns(new TestCatalogue().select(List.of(lab)), schedules(lastStep));
+        List<TestCase> tests = TestCase.withRandomRuns(new TestCatalogue().select(targets), schedules(lastStep));
 
-        GradeReport report = new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
+        return new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
                 .grade(tests, true, WORKERS, CROSS_CHECK);
+    }
 
+    private void assertPointsUpTo(String lastStep, String lab) {
+        GradeReport report = grade(lastStep, lab, List.of(lab));
         Map<String, String> expected = new LinkedHashMap<>();
         Map<String, String> scores = new LinkedHashMap<>();
         report.allSteps().forEach(step -> {
@@ -91,11 +111,7 @@ class CumulativeStepsTest {
 
     /** The last completed step of the other labs. Step 2D also needs code in lab 1. */
     private static String lastStepOfOtherLabs(String lastStep) {
-        return switch (lastStep) {
-            case "2C" -> "1D";
-            case "2D" -> "2D";
-            default -> "";
-        };
+        return lastStep.equals("2C") ? "1D" : "";
     }
 
     /**

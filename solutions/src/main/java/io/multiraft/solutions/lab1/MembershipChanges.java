@@ -169,7 +169,8 @@ final class MembershipChanges {
             node.becomeFollower("was removed from the group");
         } else if (leader.followers().size() >= latest.all().size()) {
             updateFollowers(leader);
-            node.confirmLeadership(leader, context.self(), 0); // pending reads may have waited for the removed server
+            // pending reads may have waited for the removed server
+            node.confirmLeadership(leader, context.self(), 0); // 2D
         }
         // endregion
     }

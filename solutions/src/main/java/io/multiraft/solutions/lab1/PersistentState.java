@@ -28,7 +28,7 @@ final class PersistentState {
     private static final ByteString VOTED_FOR = Keys.ofText("votedFor");
 
     /** Key of the index and the term of the last compacted entry. */
-    private static final ByteString COMPACTED = Keys.ofText("compacted");
+    private static final ByteString COMPACTED = Keys.ofText("compacted"); // 1D
 
     /** The key of an entry is this prefix, followed by the index. */
     private static final ByteString ENTRY_PREFIX = Keys.ofText("entry/");
@@ -124,7 +124,7 @@ final class PersistentState {
      */
     void loadLog(RaftLog log, long currentTerm) {
         // region 1C |
-        loadCompacted(log);
+        loadCompacted(log); // 1D
         try (Cursor stored = storage.scan(KEYSPACE, ENTRY_PREFIX, ENTRIES_END)) {
             while (stored.hasNext()) {
                 loadEntry(log, stored.next());

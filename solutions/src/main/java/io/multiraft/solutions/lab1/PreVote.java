@@ -55,6 +55,7 @@ final class PreVote {
     /** Whether a RequestVote is rejected without a look at its term, because the leader is alive (§4.2.3). */
     boolean ignores(RequestVoteRequest request) {
         // region 1E | return false;
+        // before 1F: return options.preVote() && hasLiveLeader();
         return options.preVote() && hasLiveLeader() && !request.getLeadershipTransfer();
         // endregion
     }

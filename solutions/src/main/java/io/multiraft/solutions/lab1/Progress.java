@@ -25,7 +25,7 @@ final class Progress {
         REPLICATE,
 
         /** The follower needs compacted entries. Invariant: {@code snapshotSender} is present. */
-        SNAPSHOT
+        SNAPSHOT // 1D
     }
 
     // endregion
@@ -80,7 +80,7 @@ final class Progress {
         return switch (state) {
             case PROBE -> !inflights.isEmpty();
             case REPLICATE -> inflights.isFull();
-            case SNAPSHOT -> true;
+            case SNAPSHOT -> true; // 1D
         };
         // endregion
     }
@@ -119,7 +119,7 @@ final class Progress {
                 || switch (state) {
                     case PROBE -> prevLogIndex != nextIndex - 1;
                     case REPLICATE -> false;
-                    case SNAPSHOT -> true;
+                    case SNAPSHOT -> true; // 1D
                 };
         if (!stale) {
             state = State.PROBE;

@@ -183,7 +183,7 @@ final class RaftNode implements Raft {
     // region 1A
     private RequestVoteReply grantVote(Address candidate) {
         votedFor = Optional.of(candidate);
-        persistent.saveTermAndVote(currentTerm, votedFor);
+        persistent.saveTermAndVote(currentTerm, votedFor); // 1C
         // Followers 2: granting a vote resets the election timer
         resetElectionTimer();
         context.trace(new RaftEvent.GrantedVote(currentTerm, candidate));
@@ -213,7 +213,8 @@ final class RaftNode implements Raft {
     AppendEntriesReply acceptEntries(AppendEntriesRequest request) {
         // region 1B | return Replies.appendEntries(currentTerm, true);
         long prevLogIndex = request.getPrevLogIndex();
-        // AppendEntries 2: reply false unless the entry at prevLogIndex has the term prevLogTerm (§5.3);
+        // AppendEntries 2: reply false unless the entry at prevLogIndex has the term prevLogTerm (§5.3)
+        // before 1D: if (!log.matches(prevLogIndex, request.getPrevLogTerm())) {
         // a compacted entry is committed, so it matches
         if (prevLogIndex >= log.compactedIndex() && !log.matches(prevLogIndex, request.getPrevLogTerm())) {
             return conflictReply(prevLogIndex);
@@ -221,7 +222,7 @@ final class RaftNode implements Raft {
         storeEntries(prevLogIndex, request.getEntriesList());
         // AppendEntries 5: advance commitIndex to leaderCommit, but not past the last new entry
         commitUpTo(Math.min(request.getLeaderCommit(), prevLogIndex + request.getEntriesCount()));
-        snapshotReceiver.discardIfCaughtUp(commitIndex);
+        snapshotReceiver.discardIfCaughtUp(commitIndex); // 1D
         return Replies.appendEntries(currentTerm, true);
         // endregion
     }
@@ -240,7 +241,7 @@ final class RaftNode implements Raft {
         // AppendEntries 3: remove a conflicting entry and all that follow it (§5.3)
         if (index <= log.lastIndex()) {
             log.truncateFrom(index);
-            persistent.truncateFrom(index);
+            persistent.truncateFrom(index); // 1C
             context.trace(new RaftEvent.Truncated(index));
         }
         // AppendEntries 4: append the entries that are not yet in the log
@@ -250,15 +251,12 @@ final class RaftNode implements Raft {
 
     // region 1B
     private void append(List<LogEntry> entries) {
-        persistent.saveEntries(log.lastIndex() + 1, entries);
+        persistent.saveEntries(log.lastIndex() + 1, entries); // 1C
         entries.forEach(log::append);
         optional.membership.entriesAppended(entries); // 1G
     }
 
-    /**
-     * Replies false with a conflict hint (end of §5.3): the conflicting term and its first index or, if this log is too
-     * short, the index after its last entry.
-     */
+    /** Replies false with a hint (§5.3): the conflicting term and its first index, or where a shorter log ends. */
     private AppendEntriesReply conflictReply(long prevLogIndex) {
         if (prevLogIndex > log.lastIndex()) {
             return Replies.appendEntriesConflict(currentTerm, 0, log.lastIndex() + 1);
@@ -319,7 +317,7 @@ final class RaftNode implements Raft {
         if (term > currentTerm) {
             currentTerm = term;
             votedFor = Optional.empty();
-            persistent.saveTermAndVote(currentTerm, votedFor);
+            persistent.saveTermAndVote(currentTerm, votedFor); // 1C
             becomeFollower("saw a higher term");
         }
         // endregion
@@ -334,8 +332,8 @@ final class RaftNode implements Raft {
         RoleState before = role;
         role = new Follower(Optional.empty());
         if (before instanceof Leader leader) {
-            leader.followers().forEach(Progress::endSnapshot);
-            leader.pendingReads().failAll(role.leader());
+            leader.followers().forEach(Progress::endSnapshot); // 1D
+            leader.pendingReads().failAll(role.leader()); // 2D
             context.cancelTimer(HEARTBEAT_TIMER);
             resetElectionTimer();
         }
@@ -394,6 +392,7 @@ final class RaftNode implements Raft {
         long max = options.electionTimeoutMax().toNanos();
         Duration timeout = Duration.ofNanos(context.random().nextLong(min, max));
         // Followers 2, Candidates 4: if the election timeout elapses, start an election
+        // before 1E: context.setTimer(ELECTION_TIMER, timeout, this::startElection);
         context.setTimer(ELECTION_TIMER, timeout, this::electionTimeout);
         // endregion
     }
@@ -407,7 +406,7 @@ final class RaftNode implements Raft {
         role = candidate;
         currentTerm++;
         votedFor = Optional.of(context.self());
-        persistent.saveTermAndVote(currentTerm, votedFor);
+        persistent.saveTermAndVote(currentTerm, votedFor); // 1C
         candidate.votes().add(context.self());
         resetElectionTimer();
         context.trace(new RaftEvent.BecameCandidate(currentTerm));
@@ -498,7 +497,8 @@ final class RaftNode implements Raft {
      */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
         // region 1A | throw new TodoException("1A", "send an AppendEntries and handle its reply");
-        long round = role instanceof Leader leader ? leader.pendingReads().round() : 0;
+        long round = role instanceof Leader leader ? leader.pendingReads().round() : 0; // 2D
+        // before 1G: CallOptions timing = BEFORE_FSYNC;
         CallOptions timing = optional.membership.mayHaveDecidedAlone() ? CallOptions.DEFAULT : BEFORE_FSYNC; // 1G
         context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, timing, reply -> {
             if (follower.isRemoved()) { // 1G
@@ -507,7 +507,7 @@ final class RaftNode implements Raft {
             observeTerm(reply.getTerm());
             if (role instanceof Leader leader && request.getTerm() == currentTerm) {
                 handleAppendEntriesReply(leader.follower(follower.peer()), request, reply);
-                confirmLeadership(leader, follower.peer(), round);
+                confirmLeadership(leader, follower.peer(), round); // 2D
                 optional.followerReplied(follower.peer()); // 1E to 1G
             }
         });
@@ -578,7 +578,7 @@ final class RaftNode implements Raft {
     /** After a reply: advances commitIndex and sends the follower what it needs next. */
     private void continueReplication(Progress follower) {
         advanceCommitIndex();
-        sendSnapshotIfNeeded(follower);
+        sendSnapshotIfNeeded(follower); // 1D
         replicateTo(follower);
     }
 
@@ -726,6 +726,7 @@ final class RaftNode implements Raft {
     }
 
     private void sendChunk(Progress follower, SnapshotSender sender) {
+        // before 1G: InstallSnapshotRequest chunk = sender.chunkToSend(context.nowMicros());
         InstallSnapshotRequest chunk = optional.membership.withMembers(sender.chunkToSend(context.nowMicros())); // 1G
         context.call(follower.peer(), RaftServiceGrpc.getInstallSnapshotMethod(), chunk, CallOptions.DEFAULT, reply -> {
             if (follower.isRemoved()) { // 1G

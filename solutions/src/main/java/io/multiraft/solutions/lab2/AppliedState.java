@@ -57,7 +57,7 @@ final class AppliedState implements State {
         }
         appliedIndex = index;
         appliedBytes += entryBytes;
-        save();
+        save(); // 2C
         // endregion
     }
 

@@ -203,9 +203,9 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         // region 2A | throw new TodoException("2A", "execute the committed command and complete its pending request");
         Outcome outcome = entry.isEmpty() ? NO_OP_OUTCOME : execute(decode(entry));
         state.markApplied(index, entry.size());
-        compactIfNeeded(entry.size());
+        compactIfNeeded(entry.size()); // 2C
         pendingRequests.entryApplied(index, entry, outcome);
-        pendingRequests.runReads(index);
+        pendingRequests.runReads(index); // 2D
         // endregion
     }
 
@@ -285,7 +285,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         }
         application.stateReplaced(state);
         pendingRequests.snapshotInstalled(lastIncludedIndex);
-        pendingRequests.runReads(lastIncludedIndex);
+        pendingRequests.runReads(lastIncludedIndex); // 2D
         // endregion
     }
 }

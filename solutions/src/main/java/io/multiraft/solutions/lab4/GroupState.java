@@ -59,7 +59,7 @@ final class GroupState {
         // region 4A | throw new TodoException("4A", "load the configuration and the bucket metadata");
         curConfig = state.get(CONFIG_KEY).map(GroupState::decodeConfig).orElse(NO_CONFIG);
         buckets.clear();
-        bucketsToPull.clear();
+        bucketsToPull.clear(); // 4B
         try (Cursor stored = state.scan(BUCKET_PREFIX, BUCKET_PREFIX_END)) {
             while (stored.hasNext()) {
                 StoredRecord bucket = stored.next();
@@ -67,7 +67,7 @@ final class GroupState {
                 cache(BucketEncoding.decode(id, bucket.value()));
             }
         }
-        pendingDeletions.load(state);
+        pendingDeletions.load(state); // 4D
         // endregion
     }
 
@@ -196,7 +196,7 @@ final class GroupState {
             put(after, state);
             if (after.is(BucketStatus.SERVING)) {
                 bucketsToPull.remove(before.previousOwner().orElseThrow().gid(), before.id());
-                scheduleDeletion(before, state);
+                scheduleDeletion(before, state); // 4D
             }
         }
         // endregion

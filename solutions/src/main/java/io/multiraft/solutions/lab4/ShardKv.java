@@ -129,6 +129,7 @@ final class ShardKv implements ShardMember {
      */
     void pollConfig() {
         // region 4A | throw new TodoException("4A", "query the configuration, and propose it to the group");
+        // before 4B: if (!isPolling) {
         if (!isPolling && group.bucketsToPull().isEmpty()) {
             isPolling = true;
             configClient.execute(ConfigCommands.query(versionToQuery()), this::handleConfigResult);
@@ -163,7 +164,7 @@ final class ShardKv implements ShardMember {
 
     private void traceAdoption(long version) {
         context.trace(new ShardEvent.AdoptedConfig(group.gid(), version));
-        group.buckets()
+        group.buckets() // 4B
                 .filter(bucket -> bucket.is(BucketStatus.FROZEN) && bucket.version() == version)
                 .forEach(bucket -> context.trace(new ShardEvent.FrozeBucket(
                         group.gid(),

@@ -4,6 +4,7 @@ package io.multiraft.grader.skeleton;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
  * <p>If the marker contains the character {@code |}, the region is the body of a method. When such a region is removed,
  * the code after the {@code |} takes its place. Unless that code throws a {@code TodoException}, a TODO comment is
  * added above it. A region whose marker has no {@code |} consists of whole fields or methods, and is removed without
- * replacement. Regions must not be nested.
+ * replacement. Regions must not be nested. Within a region, {@link LaterLines} handles what later steps add.
  */
 final class StepRegions {
     private static final Pattern BEGIN = Pattern.compile("( *)// region (\\d[A-Z])(?: (\\|)(.*))?");
@@ -30,6 +31,7 @@ final class StepRegions {
     private final String fileName;
     private final Predicate<String> isOmitted;
     private final List<String> outputLines = new ArrayList<>();
+    private final List<String> regionLines = new ArrayList<>();
     private String step; // step of the current region, or null
 
     private StepRegions(String fileName, Predicate<String> isOmitted) {
@@ -85,13 +87,28 @@ final class StepRegions {
             if (step == null) {
                 throw syntaxError(number, "this // endregion has no // region");
             }
+            if (!isOmitted.test(step)) {
+                outputLines.addAll(LaterLines.strip(regionLines, isOmitted));
+            }
+            regionLines.clear();
             step = null;
         } else if (line.contains("// region") || line.contains("// endregion")) {
             throw syntaxError(
                     number,
                     "invalid marker; write \"// region 1A\", \"// region 1A | REPLACEMENT\" or \"// endregion\"");
-        } else if (step == null || !isOmitted.test(step)) {
-            outputLines.add(line);
+        } else {
+            checkLaterLine(number, line);
+            (step == null ? outputLines : regionLines).add(line);
+        }
+    }
+
+    private void checkLaterLine(int number, String line) {
+        if (LaterLines.isInvalidMarker(line)) {
+            throw syntaxError(number, "invalid marker; write \"CODE // 1C\", or \"// before 1C: CODE\" above a line");
+        }
+        Optional<String> later = LaterLines.stepOf(line);
+        if (later.isPresent() && (step == null || later.get().compareTo(step) <= 0)) {
+            throw syntaxError(number, "a line of step " + later.get() + " must be in the region of an earlier step");
         }
     }
 

@@ -72,6 +72,45 @@ class StepRegionsTest {
     }
 
     @Test
+    void aLineOfALaterStepAppearsInThatStep() {
+        String source = """
+                // region 1A |
+                // about 1C
+                if (isNew) { // 1C, 1D
+                    save();
+
+                    compact(); // 1D
+                } else {
+                    load();
+                }
+                // about 1A
+                // before 1C: send(a);
+                // before 1D: send(b);
+                // about 1D
+                send(c);
+                // endregion
+                """;
+        assertThat(StepRegions.strip("A.java", source, step -> !step.equals("1A")))
+                .containsExactly("// about 1A", "send(a);");
+        assertThat(StepRegions.strip("A.java", source, "1D"::equals))
+                .startsWith("// about 1C", "if (isNew) { // 1C, 1D", "    save();", "", "} else {")
+                .endsWith("// about 1A", "send(b);");
+        assertThat(StepRegions.strip("A.java", source, step -> false))
+                .contains("    compact(); // 1D")
+                .endsWith("// about 1A", "// about 1D", "send(c);");
+    }
+
+    @Test
+    void aMisplacedOrMisspeltMarkerOfALineIsReported() {
+        assertThatThrownBy(() -> StepRegions.strip("A.java", "save(); // 1C\n", step -> true))
+                .hasMessage("A.java:1: a line of step 1C must be in the region of an earlier step");
+        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1D\nsave(); // 1C\n", step -> true))
+                .hasMessageStartingWith("A.java:2: a line of step 1C");
+        assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1A\n// before 1C save();\n", step -> true))
+                .hasMessageStartingWith("A.java:2: invalid marker");
+    }
+
+    @Test
     void invalidMarkersAreReportedWithTheirLine() {
         assertThatThrownBy(() -> StepRegions.strip("A.java", "// region 1A\n// region 1B\n", step -> true))
                 .hasMessage("A.java:2: the region of step 1A is still open; regions must not be nested");

@@ -18,6 +18,8 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the mutations of one file of the reference. Only lines that students write are changed. */
@@ -99,14 +102,34 @@ final class Mutations {
 
     private void add(Node node, String replacement) {
         String member = Path.of(file.path()).getFileName().toString().replace(".java", ".") + memberOf(node);
-        String change = (member + Operators.text(node) + "=>" + replacement).replaceAll("\\s", "");
+        String change = member + textForId(Operators.text(node)) + "=>" + textForId(replacement);
         int occurrence = changes.add(change, 1);
         String hash = Hashing.sha256().hashString(change + occurrence, UTF_8).toString();
         int line = node.getBegin().orElseThrow().line;
         int from = offsetOfLine(line) + node.getBegin().orElseThrow().column - 1;
-        String step = stepInComment(node).orElseGet(() -> stepOfRegion(from));
+        String step = stepOf(node, stepOfRegion(from));
         int to = from + Operators.text(node).length();
         found.add(new Mutation(member + ":" + hash.substring(0, 6), step, file, line, from, to, replacement));
+    }
+
+    /** Rewording a comment changes no id. The markers of optional steps count, because published ids include them. */
+    private static String textForId(String source) {
+        return JavaTokens.of(source).stream()
+                .filter(token -> !token.isComment() || isMarkerOfOptionalStep(token.text()))
+                .map(JavaTokens.Token::text)
+                .collect(Collectors.joining())
+                .replaceAll("\\s", "");
+    }
+
+    private static boolean isMarkerOfOptionalStep(String comment) {
+        return STEP_COMMENT.matcher(comment).results().anyMatch(marker -> LabStep.isOptional(marker.group(1)));
+    }
+
+    /** The tests of a required step never reach a line in the region of an optional one. */
+    private String stepOf(Node node, String region) {
+        return stepInComment(node)
+                .filter(step -> LabStep.isOptional(step) || !LabStep.isOptional(region))
+                .orElse(region);
     }
 
     /** The step that a comment names on the first line of {@code node}, or of a statement that contains it. */

@@ -78,14 +78,22 @@ class MutationsTest {
     }
 
     @Test
+    void idsSurviveNewComments() {
+        assertThat(mutationsOf(SOURCE.replace("(", "(/* new */")).stream().map(Mutation::id))
+                .isEqualTo(mutationsOf(SOURCE).stream().map(Mutation::id).toList());
+    }
+
+    @Test
     void everyClassifiedMutantStillExists() {
-        Set<String> ids = Mutations.of(HOME).stream().map(Mutation::id).collect(Collectors.toSet());
+        Set<String> ids = Mutations.of(HOME).stream()
+                .map(each -> each.lab() + ".txt " + each.id())
+                .collect(Collectors.toSet());
         assertThat(FileAccess.list(HOME.resolve("grader/src/test/generated")))
                 .isNotEmpty()
                 .allSatisfy(
                         file -> assertThat(Classification.read(file).classes().keySet())
-                                .filteredOn(id -> !ids.contains(id))
-                                .as("lines of %s whose code has changed; remove them", file)
+                                .filteredOn(id -> !ids.contains(file.getFileName() + " " + id))
+                                .as("lines of %s whose code has changed, or belongs to another lab; remove them", file)
                                 .isEmpty());
     }
 
