@@ -4,7 +4,6 @@ package io.multiraft.grader.classroom;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,8 +72,8 @@ public record ResultFolder(Path root) {
         Optional<Roster> earlier = roster();
         if (!earlier.equals(Optional.of(roster))) {
             Path folder = root.resolve("replaced-rosters");
-            earlier.ifPresent(old -> writeAtomically(folder.resolve(nextNumber(folder) + JSON), old));
-            writeAtomically(root.resolve("roster.json"), roster);
+            earlier.ifPresent(old -> Json.writeDurably(folder.resolve(nextNumber(folder) + JSON), old));
+            Json.writeDurably(root.resolve("roster.json"), roster);
         }
     }
 
@@ -124,7 +122,7 @@ public record ResultFolder(Path root) {
                     /feedback/
                     """);
         }
-        writeAtomically(root.resolve(lab).resolve("state.json"), state);
+        Json.writeDurably(root.resolve(lab).resolve("state.json"), state);
     }
 
     /** The names of all tests that were hidden when results of this folder were created. */
@@ -181,7 +179,7 @@ public record ResultFolder(Path root) {
         allNames.addAll(names);
         Map<String, String> allFiles = new TreeMap<>(earlier.files());
         allFiles.putAll(files);
-        writeAtomically(classFile(lab), new ClassList(List.copyOf(allNames), allFiles));
+        Json.writeDurably(classFile(lab), new ClassList(List.copyOf(allNames), allFiles));
     }
 
     /** Takes submissions out of the class of {@code lab}. Their results stay in the folder. */
@@ -191,7 +189,7 @@ public record ResultFolder(Path root) {
             List<String> others = earlier.submissions().stream()
                     .filter(name -> !names.contains(name))
                     .toList();
-            writeAtomically(classFile(lab), new ClassList(others, earlier.files()));
+            Json.writeDurably(classFile(lab), new ClassList(others, earlier.files()));
         }
     }
 
@@ -222,7 +220,7 @@ public record ResultFolder(Path root) {
 
     /** Stores {@code result}, which must contain all that an older one says. */
     void write(SubmissionResult result) {
-        writeAtomically(resultFile(result.lab(), result.submission()), result);
+        Json.writeDurably(resultFile(result.lab(), result.submission()), result);
     }
 
     private Path resultFile(String lab, String submission) {
@@ -248,7 +246,7 @@ public record ResultFolder(Path root) {
             Path folder = replacedFolder(lab, result.submission());
             int number = nextNumber(folder);
             copyFolder(sources, folder.resolve(Integer.toString(number)));
-            writeAtomically(folder.resolve(number + JSON), earlier.get());
+            Json.writeDurably(folder.resolve(number + JSON), earlier.get());
         }
         FileAccess.deleteFolder(sources);
         FileAccess.writeAll(sources, code);
@@ -296,20 +294,5 @@ public record ResultFolder(Path root) {
         Map<String, byte[]> files = FileAccess.readAll(source);
         FileAccess.deleteFolder(target);
         FileAccess.writeAll(target, files);
-    }
-
-    private static void writeAtomically(Path file, Object value) {
-        try {
-            Files.createDirectories(file.getParent());
-            Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".tmp");
-            try {
-                Json.write(temporary, value);
-                FileAccess.move(temporary, file);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

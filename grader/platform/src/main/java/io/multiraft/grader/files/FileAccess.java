@@ -8,15 +8,18 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -90,6 +93,35 @@ public final class FileAccess {
             Files.write(file, content);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Replaces a text file atomically, and syncs it and its folder. Readers find the old or the new content, also after
+     * a power failure. Creates the folder if it does not exist.
+     */
+    public static void writeDurably(Path file, String text) {
+        Path temporary =
+                file.toAbsolutePath().resolveSibling("." + file.getFileName() + "." + UUID.randomUUID() + ".tmp");
+        runUnchecked(() -> {
+            try {
+                write(temporary, text);
+                sync(temporary, StandardOpenOption.WRITE);
+                move(temporary, file);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        });
+        try {
+            sync(temporary.getParent(), StandardOpenOption.READ);
+        } catch (IOException e) {
+            // Windows and some shared folders cannot sync a directory; the file is complete in any case
+        }
+    }
+
+    private static void sync(Path path, StandardOpenOption access) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, access)) {
+            channel.force(true);
         }
     }
 

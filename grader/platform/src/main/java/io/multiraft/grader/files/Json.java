@@ -32,6 +32,11 @@ public final class Json {
         FileAccess.write(file, toIndentedText(value) + "\n");
     }
 
+    /** Like {@link #write}, for state that later commands need; see {@link FileAccess#writeDurably}. */
+    public static void writeDurably(Path file, Object value) {
+        FileAccess.writeDurably(file, toIndentedText(value) + "\n");
+    }
+
     /**
      * Reads a file.
      *

@@ -8,7 +8,6 @@ import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -20,7 +19,6 @@ import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.TestTitles;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -177,14 +175,7 @@ public final class ProgressFile {
 
     private void write(Content newContent) {
         content = newContent;
-        Path temporary =
-                file.resolveSibling("progress-" + ProcessHandle.current().pid() + ".json");
-        Json.write(temporary, newContent);
-        try {
-            FileAccess.move(temporary, file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Json.writeDurably(file, newContent);
     }
 
     /** The failure to fix first; empty if there is none. */

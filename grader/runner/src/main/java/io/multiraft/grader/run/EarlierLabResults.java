@@ -111,7 +111,7 @@ final class EarlierLabResults {
             return Json.read(file, LabResult.class);
         } catch (UncheckedIOException e) { // there is no such file yet, or another release has written it
             LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
-            Json.write(file, result);
+            Json.writeDurably(file, result);
             return result;
         }
     }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -161,12 +160,7 @@ public record LocalMembers(Path folder) {
                     folder.resolve("cluster.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 lock.lock();
                 ClusterFile changed = change.apply(read());
-                Path next = folder.resolve(ClusterFile.FILE_NAME + ".next");
-                Files.writeString(next, Json.toIndentedText(changed) + "\n");
-                try (FileChannel written = FileChannel.open(next, StandardOpenOption.WRITE)) {
-                    written.force(true);
-                }
-                FileAccess.move(next, folder.resolve(ClusterFile.FILE_NAME));
+                Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), changed);
                 return changed;
             }
         });
