@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.transport;
 
+import com.google.common.net.InetAddresses;
 import io.grpc.ManagedChannel;
 import io.multiraft.node.Address;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ final class PeerChannel {
     private Optional<InetSocketAddress> resolved = Optional.empty();
     private Optional<ManagedChannel> channel = Optional.empty();
     private long nextLookupNanos = System.nanoTime();
+    private boolean isNamed;
     private boolean lookingUp;
     private boolean closed;
 
@@ -54,12 +56,25 @@ final class PeerChannel {
         }
     }
 
+    /** Follows the host name even while the channel works, because another server may have taken the old IP address. */
+    void followName() {
+        if (isNamed && !lookingUp && System.nanoTime() - nextLookupNanos >= 0) {
+            lookingUp = true;
+            CompletableFuture<Void> unused = SocketAddresses.hasMoved(resolved.orElseThrow())
+                    .thenCompose(hasMoved -> hasMoved
+                            ? SocketAddresses.resolveInBackground(address)
+                            : CompletableFuture.completedFuture(Optional.<InetSocketAddress>empty()))
+                    .thenAcceptAsync(this::handleLookup, loop);
+        }
+    }
+
     private void handleLookup(Optional<InetSocketAddress> found) {
         lookingUp = false;
         nextLookupNanos = System.nanoTime() + LOOKUP_INTERVAL_NANOS;
         if (!closed && found.isPresent() && !found.equals(resolved)) {
             Optional<ManagedChannel> previous = channel;
             resolved = found;
+            isNamed = !InetAddresses.isInetAddress(found.get().getHostString());
             channel = found.map(channelFactory);
             previous.ifPresent(ManagedChannel::shutdownNow);
             onReplaced.run();

@@ -22,11 +22,14 @@ import java.util.function.Supplier;
 /**
  * The connection to one peer: a gRPC channel, the current stream on it, and a queue of requests that are not sent yet.
  * A stream that ended is reopened when there is something to send. Failed connections and streams are retried after a
- * short backoff, so that a restarted peer soon hears from its leader.
+ * short backoff, so that a restarted peer soon hears from its leader. The retries end soon after the deadline of the last
+ * request, because the peer may have left for good.
  */
 final class PeerConnection {
     private static final long MIN_BACKOFF_MILLIS = 25;
     private static final long MAX_BACKOFF_MILLIS = 100;
+    /** A slow lookup or handshake must be able to outlast requests with short deadlines. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Address peer;
     private final PeerChannel channel;
@@ -39,6 +42,7 @@ final class PeerConnection {
 
     private Optional<PeerStream> stream = Optional.empty();
     private long backoffMillis = MIN_BACKOFF_MILLIS;
+    private long neededUntilNanos = System.nanoTime();
     private boolean backingOff;
     private boolean closed;
 
@@ -67,6 +71,7 @@ final class PeerConnection {
 
     /** Queues a request for the next {@link #flush}, or drops it if the queue is full. */
     void enqueue(long callId, String method, ByteString payload, long deadlineNanos) {
+        keepUntil(deadlineNanos);
         Item item = Item.newBuilder()
                 .setCallId(callId)
                 .setMethod(method)
@@ -77,8 +82,27 @@ final class PeerConnection {
         }
     }
 
-    /** Opens a stream even if there is nothing to send, and retries until the peer accepts one. */
+    private void keepUntil(long deadlineNanos) {
+        if (deadlineNanos - neededUntilNanos > 0) {
+            neededUntilNanos = deadlineNanos;
+        }
+    }
+
+    /** Whether the connection has been closed, or has given up. Further requests need a new one. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** To be called before a retry. */
+    private void closeUnlessNeeded() {
+        if (System.nanoTime() - neededUntilNanos > LINGER_NANOS) {
+            close();
+        }
+    }
+
+    /** Opens a stream even if there is nothing to send, and retries for some seconds until the peer accepts one. */
     void connect() {
+        keepUntil(System.nanoTime());
         wantsStream = true;
         flush();
     }
@@ -88,6 +112,7 @@ final class PeerConnection {
         if (closed || backingOff || (sendQueue.isEmpty() && !wantsStream)) {
             return;
         }
+        channel.followName();
         if (stream.isEmpty()) {
             openStream();
         }
@@ -134,6 +159,7 @@ final class PeerConnection {
 
     private void endBackoff() {
         backingOff = false;
+        closeUnlessNeeded();
         flush();
     }
 
@@ -162,6 +188,7 @@ final class PeerConnection {
                     && stream.filter(present -> present == this).isPresent()) {
                 channel.reconnect();
                 runAfterBackoff(this::retryConnecting);
+                closeUnlessNeeded();
             }
         }
 

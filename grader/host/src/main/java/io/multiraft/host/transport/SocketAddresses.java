@@ -5,7 +5,10 @@ import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.node.Address;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,6 +37,20 @@ public final class SocketAddresses {
     /** Like {@link #tryResolve}, but on another thread. */
     static CompletableFuture<Optional<InetSocketAddress>> resolveInBackground(Address address) {
         return CompletableFuture.supplyAsync(() -> tryResolve(address), LOOKUPS);
+    }
+
+    /** Finds out on another thread whether the host name of {@code resolved} now stands only for other machines. */
+    static CompletableFuture<Boolean> hasMoved(InetSocketAddress resolved) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return !List.of(InetAddress.getAllByName(resolved.getHostString()))
+                                .contains(resolved.getAddress());
+                    } catch (UnknownHostException e) {
+                        return false; // a failure of the name server must not end a connection that works
+                    }
+                },
+                LOOKUPS);
     }
 
     /** The socket address; empty if {@code address} is not of the form {@code host:port}, or its host is unknown. */

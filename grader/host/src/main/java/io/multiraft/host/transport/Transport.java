@@ -192,7 +192,7 @@ public final class Transport {
     /** The connection to {@code peer}, which is created if necessary; empty if its address is malformed. */
     private Optional<PeerConnection> connectionTo(Address peer) {
         PeerConnection known = connections.get(peer);
-        if (known != null) {
+        if (known != null && !known.isClosed()) {
             return Optional.of(known);
         }
         Optional<PeerConnection> created = Optional.of(routes.routeTo(peer))
@@ -246,6 +246,7 @@ public final class Transport {
 
     /** Sends the queued messages. Those to the same peer or client share a frame, unless it would be too large. */
     public void flush() {
+        connections.values().removeIf(PeerConnection::isClosed);
         connections.values().forEach(PeerConnection::flush);
         pendingFlushes.forEach(Runnable::run);
         pendingFlushes.clear();
