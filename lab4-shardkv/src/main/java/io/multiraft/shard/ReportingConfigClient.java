@@ -22,9 +22,12 @@ record ReportingConfigClient(ConfigClient client, long gid, ConfigLink link) imp
         client.execute(command, result -> {
             if (result instanceof ConfigResult.GaveUp gaveUp) {
                 link.recordFailure(gaveUp.reason());
+            } else if (result instanceof ConfigResult.Found found
+                    && found.config().groups().containsKey(gid)) {
+                link.recordResult(true);
+                link.recordListedAddresses(found.config().groups().get(gid));
             } else {
-                link.recordResult(result instanceof ConfigResult.Found found
-                        && found.config().groups().containsKey(gid));
+                link.recordResult(false);
             }
             onResult.accept(result);
         });

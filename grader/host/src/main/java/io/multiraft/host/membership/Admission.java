@@ -3,6 +3,7 @@ package io.multiraft.host.membership;
 
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +24,46 @@ record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absen
 
     @Override
     public boolean isPossible() {
-        return replies.size() + 1 >= Identities.majority(self.getIdentity())
+        Identity identity = self.getIdentity();
+        List<String> voters = Identities.members(identity).getVotersList();
+        return identities().map(Identity::getAddress).filter(voters::contains).count() >= Identities.majority(identity)
+                && !(foundsCluster() && identity.hasCurrent())
                 && requiredMembers().isEmpty();
     }
 
+    private boolean foundsCluster() {
+        return identities().noneMatch(Identities::isAdmitted);
+    }
+
+    /** Whether the server is about to found a cluster with all servers that its options name. */
+    boolean foundsClusterWithAll() {
+        return foundsCluster()
+                && isPossible()
+                && replies.size() + 1 >= self.getIdentity().getMembersCount();
+    }
+
+    /** Servers that have already exchanged greetings answer the next one quickly, so half the time is enough for them. */
     @Override
-    public boolean foundsClusterWithoutAllMembers() {
-        return identities().noneMatch(Identities::isAdmitted)
-                && replies.size() + 1 < self.getIdentity().getMembersCount();
+    public Duration delay() {
+        if (!foundsCluster() || (foundsClusterWithAll() && self.getFirstStart())) {
+            return Duration.ZERO;
+        }
+        return Member.LISTENING_PERIOD.dividedBy(foundsClusterWithAll() && !replies.isEmpty() ? 2 : 1);
+    }
+
+    @Override
+    public void requireUsableAddress() {
+        Identity identity = self.getIdentity();
+        if (Identities.isRemoved(identity) || (identity.hasCurrent() && identity.getMembersCount() == 1)) {
+            throw new RefusedException(Conflict.describeEmptyFounder(identity));
+        }
+    }
+
+    @Override
+    public List<String> addresses() {
+        return identities()
+                .flatMap(server -> server.getPeersMap().keySet().stream())
+                .toList();
     }
 
     /** The members that have not replied, and may be the only ones to know an earlier directory of this server. */
@@ -52,10 +85,11 @@ record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absen
 
     /**
      * If a replier has been listening ever since it met the absent member, nobody can have been admitted in the meantime
-     * without that replier.
+     * without that replier. This does not hold for servers that join, which need only a majority.
      */
     private boolean hasSharedAllItKnows(String address) {
-        return absent.contains(address)
+        return !self.getIdentity().hasCurrent()
+                && absent.contains(address)
                 && greetings().anyMatch(greeting -> greeting.getMetList().contains(address));
     }
 
@@ -77,15 +111,14 @@ record Admission(Greeting self, Map<String, Greeting> replies, Set<String> absen
 
     @Override
     public Identity admitted() {
-        Identity result = identities().reduce(self.getIdentity(), Identities::merged);
+
         List<String> clusters = identities()
                 .filter(Identities::isAdmitted)
                 .map(Identity::getCluster)
                 .toList();
         List<String> directories = identities().map(Identity::getDirectory).toList();
-        return result.toBuilder()
-                .setCluster(Collections.min(clusters.isEmpty() ? directories : clusters))
-                .build();
+        String cluster = Collections.min(clusters.isEmpty() ? directories : clusters);
+        return identities().reduce(Identities.admittedTo(self.getIdentity(), cluster), Identities::merged);
     }
 
     private Stream<Greeting> greetings() {

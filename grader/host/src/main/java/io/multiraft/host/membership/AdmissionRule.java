@@ -2,14 +2,22 @@
 package io.multiraft.host.membership;
 
 import io.multiraft.host.rpc.Identity;
+import java.time.Duration;
+import java.util.List;
 
 /** What one round of greetings means for a server with an empty directory. */
 sealed interface AdmissionRule permits Admission, JoinAdmission {
     /** Whether the round allows the admission. */
     boolean isPossible();
 
-    /** Whether the server would begin a new cluster without having heard from all members. */
-    boolean foundsClusterWithoutAllMembers();
+    /** For how long the admission must be possible, so that the members of an existing cluster can object. */
+    Duration delay();
+
+    /** Throws a {@link RefusedException} if the server can never be admitted at its address. */
+    void requireUsableAddress();
+
+    /** The addresses that the repliers have named, and that the next round must greet. */
+    List<String> addresses();
 
     /** A line for the user that says why the admission is not possible, and what to do. */
     String describeWait();

@@ -14,6 +14,7 @@ public final class ConfigLink {
     private final long gid;
     private final List<Address> servers;
     private boolean hasJoined;
+    private List<Address> listedAddresses = List.of();
     private Optional<String> failure = Optional.empty();
     private long failureNanos;
 
@@ -27,6 +28,15 @@ public final class ConfigLink {
     public void recordResult(boolean containsGroup) {
         hasJoined |= containsGroup;
         failure = Optional.empty();
+    }
+
+    /** A configuration lists this server's group with {@code addresses}, which need not be what its members call themselves. */
+    public void recordListedAddresses(List<Address> addresses) {
+        listedAddresses = addresses;
+    }
+
+    List<String> listedAddresses() {
+        return listedAddresses.stream().map(Address::text).toList();
     }
 
     /** A query had no result. */

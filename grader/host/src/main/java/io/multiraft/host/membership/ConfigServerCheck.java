@@ -10,6 +10,7 @@ import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownGroup;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,8 @@ final class ConfigServerCheck {
     }
 
     private void runRound() {
-        boolean claim = link.hasJoined() || member.identity().getMigrated();
+        recordListedAddresses();
+        boolean claim = mayHaveJoined();
         long membersIndex = member.identity().getCurrent().getIndex();
         boolean greets = !isConfirmed || claim != hasClaimed || membersIndex != announcedIndex;
         hasClaimed = claim;
@@ -79,12 +81,32 @@ final class ConfigServerCheck {
                 });
     }
 
+    /** Only the leader sees a configuration, and only once. Clients must find a changed group even if it has crashed then. */
+    private boolean mayHaveJoined() {
+        Identity identity = member.identity();
+        return link.hasJoined()
+                || identity.getListedAddressesCount() > 0
+                || identity.getMigrated()
+                || identity.hasCurrent();
+    }
+
+    private void recordListedAddresses() {
+        Identity before = member.identity();
+        member.update(Identities.withListedAddresses(before, link.listedAddresses()));
+        isConfirmed &= before.getListedAddressesCount() == member.identity().getListedAddressesCount();
+    }
+
     /** Once the config servers have changed, those that the user has named may no longer exist. */
     private void followChangedMembers() {
         KnownGroup known = member.identity().getOtherGroupsMap().get(CONFIG_GROUP);
         if (known != null && KnownGroups.hasChanged(known)) {
-            servers.clear();
-            servers.addAll(known.getMembers().getVotersList());
+            List<String> voters = known.getMembers().getVotersList();
+            for (String address : known.getAddressesList()) {
+                if (!voters.contains(address) && servers.remove(address)) {
+                    problems.set(WAITING + " " + address, Optional.empty());
+                }
+            }
+            servers.addAll(voters);
         }
     }
 
@@ -138,9 +160,10 @@ final class ConfigServerCheck {
                 + member.identity().getAddress() + ".";
     }
 
-    /** One of {@code repliers}, if they contain a majority of its group. */
+    /** The best informed of {@code repliers}, if they contain a majority of its group. */
     private static Optional<Identity> ofMajority(List<Identity> repliers) {
         return repliers.stream()
+                .sorted(Comparator.comparingLong(server -> -server.getCurrent().getIndex()))
                 .filter(server -> Identities.majority(server)
                         <= repliers.stream()
                                 .filter(other -> other.getCluster().equals(server.getCluster()))

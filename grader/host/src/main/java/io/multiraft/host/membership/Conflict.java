@@ -67,10 +67,12 @@ record Conflict(String message, Optional<String> culprit) {
 
     private static Optional<Conflict> ofClusters(Identity one, Identity other) {
         Map<String, KnownDirectory> known = Identities.directories(one);
-        boolean disagree = Identities.directories(other).entrySet().stream()
-                .anyMatch(each -> !known.getOrDefault(each.getKey(), each.getValue())
-                        .getId()
-                        .equals(each.getValue().getId()));
+        // Within one cluster, members disagree about a server that has lost its directory during its admission.
+        boolean disagree = !one.getCluster().equals(other.getCluster())
+                && Identities.directories(other).entrySet().stream()
+                        .anyMatch(each -> !known.getOrDefault(each.getKey(), each.getValue())
+                                .getId()
+                                .equals(each.getValue().getId()));
         return isAdmitted(one) && isAdmitted(other) && (disagree || one.getMigrated() != other.getMigrated())
                 ? mutual("the data directory of " + one.getAddress() + " belongs to cluster " + one.getCluster()
                         + ", but that of " + other.getAddress() + " belongs to cluster " + other.getCluster()
@@ -90,6 +92,14 @@ record Conflict(String message, Optional<String> culprit) {
                                     + " have stored." + RESTORE_OR_REPLACE
                                     + " If it has never run before, add --first-start.")
                     : Optional.empty();
+        } else if (!isAdmitted(server)
+                && !Identities.knows(peer, server)
+                && Identities.knowsRemovalOf(peer, server.getAddress())) {
+            return causedBy(
+                    server,
+                    server.getJoined()
+                            ? server.getAddress() + " has been a member of its group before. Give --join a new address."
+                            : describeEmptyFounder(Identities.withMembers(server, peer.getCurrent())));
         } else if (!Identities.knows(peer, server)) {
             return causedBy(
                     server,
@@ -106,6 +116,24 @@ record Conflict(String message, Optional<String> culprit) {
                                 + " copy was made." + RESTORE_OR_REPLACE
                                 + " To go back to a backup, restore all servers together.")
                 : Optional.empty();
+    }
+
+    /** Why one of the first servers, which is empty and has heard of later members, must not found its group again. */
+    static String describeEmptyFounder(Identity server) {
+        String facts = "the data directory of " + server.getAddress() + " is empty, but its group exists already, with"
+                + " the members " + String.join(",", Identities.memberAddresses(server)) + ".";
+        return Identities.isRemoved(server)
+                ? facts + " This server has been removed, but clients may still look for the group here. Leave it"
+                        + " stopped. To begin another cluster at this address, add --first-start."
+                : facts + " A server that has lost its data must not vote." + RESTORE_OR_REPLACE
+                        + " To begin anew, stop all servers and delete all their directories.";
+    }
+
+    /** Why a server whose log makes it the only voter must stop when it hears of later members. */
+    static String describeOutdatedLog(Identity server) {
+        return "the data directory of " + server.getAddress() + " is an older copy: the members have changed to "
+                + String.join(",", Identities.memberAddresses(server)) + " after the copy was made."
+                + RESTORE_OR_REPLACE;
     }
 
     /** The conflict between servers of different groups: they do not belong to the same sharded cluster. */

@@ -20,6 +20,11 @@ final class Identities {
 
     private static final int REMEMBERED_STARTS = 64;
 
+    /** A configuration may list anything, but an identity must fit into the header of a stream. */
+    private static final int MAX_LISTED_ADDRESSES = 64;
+
+    private static final int MAX_ADDRESS_LENGTH = 300;
+
     private Identities() {}
 
     /** Whether the server may vote and count towards majorities. */
@@ -51,6 +56,41 @@ final class Identities {
         return committed.getIndex() > server.getCurrent().getIndex()
                 ? server.toBuilder().setCurrent(committed).build()
                 : server;
+    }
+
+    /** Whether the server knows that its own address has been removed from the group. */
+    static boolean isRemoved(Identity server) {
+        return knowsRemovalOf(server, server.getAddress());
+    }
+
+    /** Whether the server needs nobody else to commit, as far as it knows. */
+    static boolean isOnlyVoter(Identity server) {
+        return members(server).getVotersList().equals(List.of(server.getAddress()));
+    }
+
+    /** Whether both servers belong to groups with the same name and the same first servers. */
+    static boolean haveSameOrigin(Identity one, Identity other) {
+        return one.getGroup().equals(other.getGroup()) && one.getMembersList().equals(other.getMembersList());
+    }
+
+    /** {@code server} as a member of {@code cluster}. The members of which it has heard may be another cluster's. */
+    static Identity admittedTo(Identity server, String cluster) {
+        return server.toBuilder().setCluster(cluster).clearCurrent().build();
+    }
+
+    /** {@code server} after it has learned that a configuration lists its group with {@code addresses}. */
+    static Identity withListedAddresses(Identity server, List<String> addresses) {
+        Set<String> listed = new TreeSet<>(server.getListedAddressesList());
+        addresses.stream()
+                .filter(address -> address.length() <= MAX_ADDRESS_LENGTH && !listed.contains(address))
+                .limit(Math.max(0, MAX_LISTED_ADDRESSES - listed.size()))
+                .forEach(listed::add);
+        return listed.size() == server.getListedAddressesCount()
+                ? server
+                : server.toBuilder()
+                        .clearListedAddresses()
+                        .addAllListedAddresses(listed)
+                        .build();
     }
 
     /** Whether the server waits to join a running group. Its member list then only says whom it asks first. */
@@ -135,7 +175,8 @@ final class Identities {
         if (isAdmitted(server) && isAdmitted(other)) {
             result.setCluster(Collections.min(List.of(server.getCluster(), other.getCluster())));
         }
-        return withMembers(result.build(), other.getCurrent());
+        Identity learned = withListedAddresses(result.build(), other.getListedAddressesList());
+        return isAdmitted(other) ? withMembers(learned, other.getCurrent()) : learned;
     }
 
     /** Invariant: the id that is stored for an address never changes. */
@@ -165,6 +206,7 @@ final class Identities {
         Set<String> addresses = new TreeSet<>(server.getMembersList());
         addresses.addAll(directories(server).keySet());
         addresses.addAll(memberAddresses(server));
+        addresses.addAll(server.getListedAddressesList());
         return KnownGroup.newBuilder()
                 .setMembers(members(server))
                 .addAllAddresses(addresses)

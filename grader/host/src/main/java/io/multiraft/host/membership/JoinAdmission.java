@@ -3,6 +3,7 @@ package io.multiraft.host.membership;
 
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -34,17 +35,17 @@ record JoinAdmission(Identity self, List<Identity> members) implements Admission
     }
 
     /** The replier that knows the latest members. */
-    private Optional<Identity> newest() {
+    Optional<Identity> newest() {
         return members.stream().findFirst();
     }
 
-    /** The addresses of the latest members, whom the next round must greet. */
-    List<String> addresses() {
+    @Override
+    public List<String> addresses() {
         return newest().map(Identities::memberAddresses).orElse(List.of());
     }
 
-    /** Throws a {@link RefusedException} if the server's address is that of a voter, whose data it does not have. */
-    void requireNoVoter() {
+    @Override
+    public void requireUsableAddress() {
         if (newest().filter(server -> isVoter(self, server)).isPresent()) {
             throw new RefusedException(self.getAddress() + " is a voter of its group already, but its data directory is"
                     + " empty. Give --join an address that the group has never had, and use ./lab group replace.");
@@ -70,8 +71,8 @@ record JoinAdmission(Identity self, List<Identity> members) implements Admission
     }
 
     @Override
-    public boolean foundsClusterWithoutAllMembers() {
-        return false;
+    public Duration delay() {
+        return Duration.ZERO;
     }
 
     @Override
@@ -88,8 +89,9 @@ record JoinAdmission(Identity self, List<Identity> members) implements Admission
 
     @Override
     public Identity admitted() {
-        return members.stream().reduce(self, Identities::merged).toBuilder()
-                .setCluster(members.get(0).getCluster())
+        return members.stream()
+                .reduce(Identities.admittedTo(self, members.get(0).getCluster()), Identities::merged)
+                .toBuilder()
                 .clearMembers()
                 .addAllMembers(members.get(0).getMembersList())
                 .build();

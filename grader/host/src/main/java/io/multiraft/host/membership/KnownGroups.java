@@ -18,11 +18,10 @@ public final class KnownGroups {
         return group.getMembers().getIndex() > 0;
     }
 
-    /** {@code other} if it describes the same group with later members; otherwise {@code known}. */
+    /** {@code other} if it describes the same group with later members or further addresses; otherwise {@code known}. */
     public static KnownGroup newer(KnownGroup known, KnownGroup other) {
-        return isSameGroup(known, other)
-                        && other.getMembers().getIndex() > known.getMembers().getIndex()
-                ? other
-                : known;
+        long lead = other.getMembers().getIndex() - known.getMembers().getIndex();
+        boolean isLater = lead > 0 || (lead == 0 && other.getAddressesCount() > known.getAddressesCount());
+        return isLater && isSameGroup(known, other) ? other : known;
     }
 }

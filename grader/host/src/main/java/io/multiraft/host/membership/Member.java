@@ -11,6 +11,7 @@ import io.multiraft.host.membership.Network.NoReply;
 import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.KnownGroup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,17 +33,14 @@ final class Member {
     /** The pause between two rounds, unless the next one can complete an admission. */
     static final Duration ROUND_INTERVAL = Duration.ofMillis(200);
 
-    /** How long the founders of a cluster wait for the other members, which may have the data of an existing one. */
-    static final Duration FOUNDING_DELAY = Duration.ofSeconds(4);
+    /**
+     * How long servers that could commit on their own wait before they do. Their group may have members of which their
+     * directories know nothing, and only these can tell them.
+     */
+    static final Duration LISTENING_PERIOD = Duration.ofSeconds(4);
 
     /** Waiting is normal for this long, while the other servers start. */
     static final Duration QUIET_PERIOD = Duration.ofSeconds(8);
-
-    /**
-     * The first round only asks. In the second, the repliers store the directory. The third checks that absent members
-     * were still absent after that.
-     */
-    private static final int ADMISSION_ROUNDS = 3;
 
     private static final String ADMISSION = "admission";
 
@@ -52,13 +50,13 @@ final class Member {
     private final boolean firstStart;
     private final Set<String> toGreet = new TreeSet<>();
     private final Set<String> met = new TreeSet<>();
+    private final AdmissionRounds admissionRounds = new AdmissionRounds();
     private Identity identity;
     private Duration startedAt = Duration.ZERO;
     private Runnable onSettled = () -> {};
 
-    private Set<String> lastRepliers = Set.of();
-    private int successfulRounds;
-    private Optional<Duration> admissionPossibleSince = Optional.empty();
+    /** The best informed member that has replied while this server waits to join. */
+    private Optional<Identity> contact = Optional.empty();
 
     /** Creates a member whose {@code identity} is stored; {@code store} makes a changed one durable. */
     Member(Identity identity, boolean firstStart, Network network, Consumer<Identity> store, Problems problems) {
@@ -74,10 +72,19 @@ final class Member {
         return identity;
     }
 
-    /** Begins the rounds. Calls {@code whenSettled} once, when the server is admitted or has to wait for others. */
+    /** The group that this server has met and waits to join. */
+    Optional<KnownGroup> groupToJoin() {
+        return contact.filter(any -> Identities.isJoining(identity)).map(Identities::asKnownGroup);
+    }
+
+    /**
+     * Begins the rounds. Calls {@code whenSettled} once, when the node may start: the server is admitted, or can do
+     * nothing without streams to others.
+     */
     void start(Runnable whenSettled) {
         onSettled = whenSettled;
         startedAt = network.now();
+        new FormerFounders(this, network).greetRegularly();
         runRound();
     }
 
@@ -85,10 +92,19 @@ final class Member {
     void update(Identity changed) {
         if (!changed.equals(identity)) {
             store.accept(changed);
-            toGreet.addAll(peers()); // a member that has just been removed learns of that in this way
+            List<String> earlierPeers = peers();
+            toGreet.addAll(earlierPeers); // a member that has just been removed learns of that in this way
             identity = changed;
-            toGreet.addAll(peers());
+            greetPeers();
+            earlierPeers.stream()
+                    .filter(address -> !isPeer(address))
+                    .forEach(address -> problems.set(address, Optional.empty()));
         }
+    }
+
+    /** Greets all peers in the next round. */
+    void greetPeers() {
+        toGreet.addAll(peers());
     }
 
     /** Greets {@code address} in the next round, if it is that of a peer. */
@@ -122,14 +138,7 @@ final class Member {
     Greeting handleGreeting(Greeting request) {
         Identity sender = request.getIdentity();
         if (isFromMember(request)) {
-            Optional<Conflict> conflict = conflictWith(request);
-            if (conflict.isEmpty()) {
-                learnFrom(request);
-            } else if (isOwnFault(conflict.get())) {
-                toGreet.add(sender.getAddress()); // it may have joined at a time of which this directory knows nothing
-            } else {
-                greetSoon(sender.getAddress());
-            }
+            Optional<Conflict> conflict = examine(request);
             // A server that must stop reports that itself, in its next round.
             if (isPeer(sender.getAddress())
                     && isAdmitted(identity)
@@ -151,13 +160,15 @@ final class Member {
         if (!isFromMember(header)) {
             return Conflict.betweenGroups(identity, header.getIdentity()).isEmpty();
         }
-        if (!isAdmitted(identity)
-                || !isAdmitted(header.getIdentity())
-                || conflictWith(header).isPresent()) {
+        Identity sender = header.getIdentity();
+        if (examine(header).isPresent() || !isAdmitted(identity) || !isAdmitted(sender)) {
+            return false;
+        } else if (!Identities.knows(
+                sender, identity)) { // it must not count the vote of a directory that it has not stored
+            greetSoon(sender.getAddress());
             return false;
         }
-        learnFrom(header);
-        return !Identities.knowsRemovalOf(identity, header.getIdentity().getAddress());
+        return !Identities.knowsRemovalOf(identity, sender.getAddress());
     }
 
     /** Whether to accept a stream without a header. Among migrated members, one may still run an earlier release. */
@@ -172,9 +183,35 @@ final class Member {
                 || Identities.memberAddresses(sender).contains(request.getTo());
     }
 
-    private Optional<Conflict> conflictWith(Greeting request) {
-        return Conflict.betweenMembers(greeting().build(), request)
+    /** Learns from a request. After a conflict, the server asks back, because only a reply may stop it. */
+    private Optional<Conflict> examine(Greeting request) {
+        Identity sender = request.getIdentity();
+        noteExistingGroup(sender);
+        Optional<Conflict> conflict = Conflict.betweenMembers(greeting().build(), request)
                 .or(() -> Conflict.ofAddress(request.getTo(), identity));
+        if (conflict.isEmpty()) {
+            learnFrom(request);
+        } else if (Identities.haveSameOrigin(sender, identity)
+                && (isMemberFor(sender) || Identities.knows(sender, identity))) {
+            toGreet.addAll(Identities.memberAddresses(sender)); // this directory may know nothing of them
+        } else {
+            greetSoon(sender.getAddress());
+        }
+        return conflict;
+    }
+
+    private boolean isMemberFor(Identity other) {
+        return Identities.memberAddresses(other).contains(identity.getAddress());
+    }
+
+    /** An empty first server stores later members of its group. From then on, it founds no cluster. */
+    private void noteExistingGroup(Identity other) {
+        if (!isAdmitted(identity)
+                && !identity.getJoined()
+                && Identities.haveSameOrigin(other, identity)
+                && (!firstStart || isMemberFor(other))) {
+            update(Identities.withMembers(identity, other.getCurrent()));
+        }
     }
 
     private boolean isOwnFault(Conflict conflict) {
@@ -198,14 +235,18 @@ final class Member {
 
     private void runRound() {
         if (!isAdmitted(identity)) {
-            toGreet.addAll(peers());
+            greetPeers();
+            contact.map(Identities::memberAddresses).ifPresent(toGreet::addAll);
         }
+        toGreet.remove(identity.getAddress());
         List<String> receivers = List.copyOf(toGreet);
         toGreet.clear();
         network.greetAll(
                 receivers,
-                address ->
-                        greeting().setTo(address).setClaim(successfulRounds > 0).build(),
+                address -> greeting()
+                        .setTo(address)
+                        .setClaim(admissionRounds.isClaiming())
+                        .build(),
                 this::finishRound);
     }
 
@@ -214,7 +255,9 @@ final class Member {
         Map<String, Conflict> conflicts = new TreeMap<>();
         Set<String> absent = new HashSet<>();
         new TreeMap<>(answers).forEach((address, answer) -> {
-            if (answer instanceof Replied replied) {
+            if (answer instanceof Replied replied && isContactByOtherName(address, replied.greeting())) {
+                contact = contact.or(() -> Optional.of(replied.greeting().getIdentity()));
+            } else if (answer instanceof Replied replied) {
                 handleReply(address, replied.greeting())
                         .ifPresentOrElse(
                                 conflict -> conflicts.put(address, conflict),
@@ -229,27 +272,45 @@ final class Member {
                 .forEach(conflict -> problems.set(
                         conflict.getKey(), Optional.of(conflict.getValue().message())));
         replies.keySet().forEach(address -> problems.set(address, Optional.empty()));
-        identity.getPeersMap().keySet().stream()
-                .filter(address -> Identities.knowsRemovalOf(identity, address))
-                .forEach(address -> problems.set(address, Optional.empty()));
+
         answers.keySet().stream()
                 .filter(address -> !replies.containsKey(address) || !met.contains(address))
                 .forEach(this::greetSoon);
         absent.addAll(conflicts.keySet());
-        if (Identities.isJoining(identity)) {
-            tryToJoin(JoinAdmission.of(identity, replies.values()), replies.values());
-        } else if (!isAdmitted(identity)) {
-            replies.values().removeIf(reply -> Identities.isJoining(reply.getIdentity()));
-            tryAdmission(new Admission(greeting().build(), replies, absent), replies.values());
-        }
-        if (successfulRounds == 0) {
+        if (!advanceStart(replies, absent) && !admissionRounds.isClaiming()) {
             onSettled.run();
             onSettled = () -> {};
         }
-        network.schedule(successfulRounds == 0 ? ROUND_INTERVAL : Duration.ZERO, this::runRound);
+        network.schedule(admissionRounds.isClaiming() ? Duration.ZERO : ROUND_INTERVAL, this::runRound);
+    }
+
+    /** A server that joins may be given any name of a member. It then greets the members by their own names. */
+    private boolean isContactByOtherName(String address, Greeting reply) {
+        Identity replier = reply.getIdentity();
+        return Identities.isJoining(identity)
+                && isAdmitted(replier)
+                && replier.getGroup().equals(identity.getGroup())
+                && !replier.getAddress().equals(address);
+    }
+
+    /** Takes the next step towards the admission, and returns whether the server is in its listening period. */
+    private boolean advanceStart(Map<String, Greeting> replies, Set<String> absent) {
+        if (isAdmitted(identity)) {
+            return Identities.isOnlyVoter(identity) && !hasElapsed(LISTENING_PERIOD, startedAt);
+        } else if (identity.getJoined()) {
+            JoinAdmission admission = JoinAdmission.of(identity, replies.values());
+            contact = admission.newest().or(() -> contact);
+            tryAdmission(admission, replies.values());
+            return false;
+        }
+        replies.values().removeIf(reply -> Identities.isJoining(reply.getIdentity()));
+        Admission admission = new Admission(greeting().build(), replies, absent);
+        tryAdmission(admission, replies.values());
+        return !isAdmitted(identity) && admission.foundsClusterWithAll();
     }
 
     private Optional<Conflict> handleReply(String address, Greeting reply) {
+        noteExistingGroup(reply.getIdentity());
         Optional<Conflict> conflict = Conflict.betweenMembers(greeting().build(), reply)
                 .or(() -> Conflict.ofAddress(address, reply.getIdentity()));
         if (conflict.isEmpty()) {
@@ -264,6 +325,7 @@ final class Member {
     /**
      * A single peer that disagrees must not stop a healthy server. So the server stops only if the conflict is known to
      * be its fault, if a majority agrees on something else, or if it is new to a group that has other options.
+     * Servers of another cluster that have merely taken over the addresses of its peers do not count.
      */
     private void stopIfAtFault(Map<String, Conflict> conflicts, Map<String, Answer> answers) {
         Map<List<Object>, Integer> opponents = new HashMap<>();
@@ -272,7 +334,7 @@ final class Member {
             boolean isMutual = conflict.culprit().isEmpty() && peer.getAddress().equals(address);
             List<Object> side = List.of(peer.getGroup(), peer.getMembersList(), peer.getCluster());
             boolean isOutvoted = isMutual
-                    && (isAdmitted(peer) || !hasFixedMembers(identity))
+                    && ((isAdmitted(peer) && isMemberFor(peer)) || !hasFixedMembers(identity))
                     && opponents.merge(side, 1, Integer::sum) >= Identities.majority(identity);
             boolean isNew = isMutual
                     && !hasFixedMembers(identity)
@@ -285,25 +347,10 @@ final class Member {
         });
     }
 
-    private void tryToJoin(JoinAdmission admission, Collection<Greeting> replies) {
-        admission.requireNoVoter();
-        toGreet.addAll(admission.addresses());
-        toGreet.remove(identity.getAddress());
-        tryAdmission(admission, replies);
-    }
-
     private void tryAdmission(AdmissionRule admission, Collection<Greeting> replies) {
-        admissionPossibleSince =
-                admission.isPossible() ? admissionPossibleSince.or(() -> Optional.of(network.now())) : Optional.empty();
-        boolean isSuccessful = admissionPossibleSince
-                .filter(since -> !admission.foundsClusterWithoutAllMembers() || hasElapsed(FOUNDING_DELAY, since))
-                .isPresent();
-        Set<String> repliers = new TreeSet<>();
-        replies.forEach(reply -> repliers.add(reply.getIdentity().getDirectory()));
-        successfulRounds = !isSuccessful ? 0 : repliers.equals(lastRepliers) ? successfulRounds + 1 : 1;
-        lastRepliers = repliers;
-        if (successfulRounds == ADMISSION_ROUNDS) {
-            successfulRounds = 0;
+        admission.requireUsableAddress();
+        toGreet.addAll(admission.addresses());
+        if (admissionRounds.record(admission, replies, network.now())) {
             update(admission.admitted());
         }
         boolean isWaiting = !admission.isPossible() && hasElapsed(QUIET_PERIOD, startedAt);

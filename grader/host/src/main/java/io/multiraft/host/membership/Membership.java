@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
-import com.google.common.collect.Maps;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -17,14 +16,17 @@ import io.multiraft.host.transport.Caller;
 import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.node.Address;
+import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.MemberList;
 import io.netty.channel.EventLoop;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +77,11 @@ public final class Membership implements ConnectionGuard {
                     + ", not to " + describe(given) + ". Use the original options, also after the members"
                     + " have changed, or the right directory.");
         }
+        if (!Identities.isAdmitted(stored) && (options.firstStart() || !given.equals(stored))) {
+            given = given.toBuilder()
+                    .clearCurrent()
+                    .build(); // the user means another group than that of which it has heard
+        }
         Identity started = Identities.started(given, ThreadLocalRandom.current().nextLong());
         IdentityRecord.write(storage, started);
         return new Membership(options, storage, started, warnings);
@@ -102,7 +109,12 @@ public final class Membership implements ConnectionGuard {
      * @param failureHandler stops the server; is given a {@link RefusedException}, or a failure of the storage
      */
     public void attach(Transport transport, EventLoop loop, Consumer<RuntimeException> failureHandler) {
-        Network network = new GrpcNetwork(transport, loop, this::runUnlessClosed);
+        attach(callbacks -> new GrpcNetwork(transport, loop, callbacks), failureHandler);
+    }
+
+    /** Connects this object with any network, which must run its callbacks with the given executor. */
+    void attach(Function<Executor, Network> networkFactory, Consumer<RuntimeException> failureHandler) {
+        Network network = networkFactory.apply(this::runUnlessClosed);
         onFailure = failureHandler;
         member = new Member(
                 identityAtStart,
@@ -113,7 +125,7 @@ public final class Membership implements ConnectionGuard {
         configServerCheck = options.configLink().map(link -> new ConfigServerCheck(member, link, network, problems));
     }
 
-    /** Begins to greet the others. Calls {@code whenSettled} when the server is admitted or has to wait for others. */
+    /** Begins to greet the others. Calls {@code whenSettled} when the node may start. */
     public void start(Runnable whenSettled) {
         runUnlessClosed(() -> member.start(() -> {
             whenSettled.run();
@@ -141,10 +153,12 @@ public final class Membership implements ConnectionGuard {
         if (Identities.isAdmitted(identity)) {
             view.setGroup(Identities.asKnownGroup(identity));
         }
+        member.groupToJoin().ifPresent(view::setGroupToJoin);
         return view.setName(identity.getGroup())
+                .setAddress(identity.getAddress())
                 .setJoined(identity.getJoined())
                 .setOwnsBuckets(options.configLink().isPresent())
-                .putAllOtherGroups(Maps.filterValues(identity.getOtherGroupsMap(), KnownGroups::hasChanged));
+                .putAllOtherGroups(identity.getOtherGroupsMap());
     }
 
     /** The other members of the group, as far as the data directory knew them when it was opened. */
@@ -165,6 +179,22 @@ public final class Membership implements ConnectionGuard {
         }
     }
 
+    /**
+     * Throws a {@link RefusedException} if the {@code latest} members in Raft's log show that the log is an older copy:
+     * the only voter has appended every change that follows.
+     */
+    public void requireCurrentLog(Members latest) {
+        if (latest.index() < member.identity().getCurrent().getIndex()
+                && latest.voters().equals(List.of(options.address()))) {
+            throw new RefusedException(Conflict.describeOutdatedLog(member.identity()));
+        }
+    }
+
+    /** Asks the other members soon whether the members have changed. */
+    public void greetPeers() {
+        member.greetPeers();
+    }
+
     /** Stores members of the server's own group that Raft has committed, unless later ones are known. */
     public void recordCommitted(MemberList members) {
         runUnlessClosed(() -> member.update(Identities.withMembers(member.identity(), members)));
@@ -172,7 +202,7 @@ public final class Membership implements ConnectionGuard {
 
     /** Whether the server knows that it has been removed from its group. */
     public boolean isRemoved() {
-        return Identities.knowsRemovalOf(member.identity(), options.address().text());
+        return Identities.isAdmitted(member.identity()) && Identities.isRemoved(member.identity());
     }
 
     /** What a server that owns buckets has stored about its config servers. */
@@ -193,7 +223,7 @@ public final class Membership implements ConnectionGuard {
         return List.of(MembershipServiceGrpc.bindService(new MembershipServiceGrpc.AsyncService() {
             @Override
             public void greet(Greeting request, StreamObserver<Greeting> response) {
-                Optional<Greeting> reply = getUnlessClosed(() -> member.handleGreeting(request));
+                Optional<Greeting> reply = replyTo(request);
                 if (reply.isPresent()) {
                     response.onNext(reply.get());
                     response.onCompleted();
@@ -202,6 +232,11 @@ public final class Membership implements ConnectionGuard {
                 }
             }
         }));
+    }
+
+    /** The reply to a greeting; empty if the server has stopped. */
+    Optional<Greeting> replyTo(Greeting request) {
+        return getUnlessClosed(() -> member.handleGreeting(request));
     }
 
     @Override

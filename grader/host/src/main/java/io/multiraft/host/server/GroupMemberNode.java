@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.multiraft.host.membership.ConfigLink;
+import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.rpc.ChangeMembersRequest;
+import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupChangeReply;
 import io.multiraft.host.rpc.GroupChangeReply.Result;
 import io.multiraft.host.rpc.GroupServiceGrpc;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A server's node together with its {@code GroupService}. It also passes the members that Raft commits on to the
@@ -41,6 +45,9 @@ final class GroupMemberNode implements Node {
     private static final String TIMER = "host/members";
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
+    private static final long IDLE_GREETING_MICROS = 5_000_000;
+    private static final long REMOVED_GREETING_MICROS = 1_000_000;
+
     private final ServerDefinition definition;
     private final Membership membership;
     private final Consumer<String> warnings;
@@ -48,6 +55,8 @@ final class GroupMemberNode implements Node {
     private GroupRouter router;
     private boolean isRemoved;
     private long termOfLastRead;
+    private long lastCommitIndex;
+    private long idleSinceMicros;
 
     GroupMemberNode(ServerDefinition definition, Membership membership, Consumer<String> warnings) {
         this.definition = definition;
@@ -66,7 +75,7 @@ final class GroupMemberNode implements Node {
         if (latestMembers().isEmpty()) {
             membership.requireFixedMembers();
         }
-        services.handle(GroupServiceGrpc.getDescribeMethod(), request -> view());
+        services.handle(GroupServiceGrpc.getDescribeMethod(), this::view);
         services.handle(GroupServiceGrpc.getTransferMethod(), request -> toReply(transfer(request.getTarget())));
         services.handle(GroupServiceGrpc.getChangeMembersMethod(), request -> toReply(changeMembers(request)));
         services.handleTask(HAND_OVER, (none, reply) -> handOver(() -> reply.send(ByteString.EMPTY)));
@@ -82,6 +91,8 @@ final class GroupMemberNode implements Node {
     }
 
     private void checkMembers() {
+        latestMembers().ifPresent(membership::requireCurrentLog);
+        greetPeersIfIdle();
         recordCommittedMembers();
         commitInheritedChange();
         membership.configServers().ifPresent(router::learn);
@@ -91,6 +102,19 @@ final class GroupMemberNode implements Node {
                     + " Its data directory can be deleted when it has stopped.");
         }
         context.setTimer(TIMER, CHECK_INTERVAL, this::checkMembers);
+    }
+
+    /** Raft sends nothing to a removed server, not even its removal. So a server whose log stands still has to ask. */
+    private void greetPeersIfIdle() {
+        long commitIndex = definition.status().get().commitIndex();
+        if (commitIndex != lastCommitIndex) {
+            lastCommitIndex = commitIndex;
+            idleSinceMicros = context.nowMicros();
+        } else if (context.nowMicros() - idleSinceMicros
+                >= (isRemoved ? REMOVED_GREETING_MICROS : IDLE_GREETING_MICROS)) {
+            idleSinceMicros = context.nowMicros();
+            membership.greetPeers();
+        }
     }
 
     private void recordCommittedMembers() {
@@ -118,7 +142,7 @@ final class GroupMemberNode implements Node {
         }
     }
 
-    private GroupView view() {
+    private GroupView view(DescribeRequest request) {
         recordCommittedMembers();
         RaftStatus status = definition.status().get();
         GroupView.Builder view = membership
@@ -127,6 +151,11 @@ final class GroupMemberNode implements Node {
                 .setLeader(leaderIn(status).map(Address::text).orElse(""))
                 .setLastIndex(status.lastIndex());
         latestMembers().ifPresent(members -> view.setLatest(members.toMessage()));
+        if (!request.getAllGroups()) {
+            List.copyOf(Maps.filterValues(view.getOtherGroupsMap(), group -> !KnownGroups.hasChanged(group))
+                            .keySet())
+                    .forEach(view::removeOtherGroups);
+        }
         return view.build();
     }
 
@@ -145,7 +174,19 @@ final class GroupMemberNode implements Node {
         }
         recordCommittedMembers(); // Raft only tells the latest members, which will soon be uncommitted ones
         MemberChange.Kind kind = MemberChange.Kind.valueOf(request.getKind().name());
+        if (kind == MemberChange.Kind.ADD_LEARNER
+                && definition.status().get().role() == Role.LEADER
+                && isUsed(server)) {
+            return Result.INVALID;
+        }
         return tryChange(raft -> raft.changeMembers(new MemberChange(kind, server)));
+    }
+
+    /** Whether this server knows that a group of its cluster has or had {@code address}. */
+    private boolean isUsed(Address address) {
+        GroupView.Builder view = membership.describe(GroupView.newBuilder());
+        return Stream.concat(Stream.of(view.getGroup()), view.getOtherGroupsMap().values().stream())
+                .anyMatch(group -> group.getAddressesList().contains(address.text()));
     }
 
     private Result tryChange(Function<Raft, ChangeResult> change) {

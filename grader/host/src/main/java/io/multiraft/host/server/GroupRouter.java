@@ -61,6 +61,9 @@ final class GroupRouter extends ForwardingNodeContext {
         /** Whether the group must be asked while it is not in use, because no other group knows its members. */
         private boolean isAlwaysWatched;
 
+        /** Whether the group is known to be part of the node's cluster, and has not merely replied at some address. */
+        private boolean isOfOwnCluster;
+
         private long inUseUntilMicros;
         private long askedAtMicros = Long.MIN_VALUE / 2;
 
@@ -85,12 +88,17 @@ final class GroupRouter extends ForwardingNodeContext {
             return leader.filter(voters::contains).orElse(voters.contains(peer) ? peer : voters.get(0));
         }
 
-        /** Decides between two groups that both know {@code address}: a present member wins over a former one. */
+        /**
+         * Decides between two groups that both know {@code address}. Another cluster may have taken over the address of a
+         * former member. Among equals, a present member wins over a former one.
+         */
         int claimOn(Address address) {
             if (known.getDirectoriesCount() == 0) {
                 return 0;
             }
-            return (voters().contains(address) ? 3 : 1) + (KnownGroups.hasChanged(known) ? 1 : 0);
+            return (isOfOwnCluster ? 4 : 0)
+                    + (KnownGroups.hasChanged(known) ? 2 : 0)
+                    + (voters().contains(address) ? 2 : 1);
         }
     }
 
@@ -153,17 +161,18 @@ final class GroupRouter extends ForwardingNodeContext {
                         GroupServiceGrpc.getDescribeMethod(),
                         DescribeRequest.getDefaultInstance(),
                         CALL_OPTIONS,
-                        this::handleView);
+                        view -> handleView(voter, view));
             }
         }
     }
 
-    private void handleView(GroupView view) {
+    private void handleView(Address asked, GroupView view) {
         if (!view.hasGroup()) {
             return;
         }
         view.getOtherGroupsMap().values().forEach(this::learn);
-        Group group = merge(view.getGroup());
+        Group group = merge(view.getGroup(), false);
+        assign(asked, group); // the node may know the server by another name
         if (view.getTerm() >= group.term && !view.getLeader().isEmpty()) {
             group.term = view.getTerm();
             group.leader = Optional.of(new Address(view.getLeader()));
@@ -175,15 +184,16 @@ final class GroupRouter extends ForwardingNodeContext {
     /** Takes note of {@code known}, unless later members of this group are known. */
     void learn(KnownGroup known) {
         if (KnownGroups.hasChanged(known)) {
-            merge(known);
+            merge(known, true);
         }
     }
 
-    private Group merge(KnownGroup known) {
+    private Group merge(KnownGroup known, boolean isOfOwnCluster) {
         Optional<Group> existing = groups.values().stream()
                 .filter(group -> KnownGroups.isSameGroup(group.known, known))
                 .findFirst();
         Group group = existing.orElseGet(() -> new Group(known));
+        group.isOfOwnCluster |= isOfOwnCluster;
         if (existing.isEmpty()
                 || known.getMembers().getIndex() > group.known.getMembers().getIndex()) {
             group.known = known;
@@ -195,7 +205,7 @@ final class GroupRouter extends ForwardingNodeContext {
 
     private void assign(Address address, Group group) {
         Group previous = groups.getOrDefault(address, group);
-        if (group.claimOn(address) >= previous.claimOn(address)) {
+        if (group.equals(previous) || group.claimOn(address) >= previous.claimOn(address)) {
             groups.put(address, group);
             group.inUseUntilMicros = Math.max(group.inUseUntilMicros, previous.inUseUntilMicros);
             if (isInUse(group)) {

@@ -18,9 +18,11 @@ class MemberTest {
     private final SimulatedGroup group = new SimulatedGroup(3, 1);
 
     @Test
-    void serversThatStartTogetherFormAClusterWithoutDelay() {
+    void serversThatStartTogetherFormAClusterAfterTwoSeconds() {
         IntStream.of(1, 2, 3).forEach(group::launch);
-        group.run(500);
+        group.run(1_900);
+        assertThat(group.admissions).isEmpty();
+        group.run(1_100);
         assertAllTalk();
         assertThat(group.warnings).isEmpty();
     }

@@ -119,6 +119,20 @@ class GroupRouterTest {
     }
 
     @Test
+    void anotherNameOfAServerLeadsToItsGroup() {
+        reply("nb", view(group("x", 7, "b", "a"), 2, "b"));
+        assertThat(List.of(receiverOfCallTo("n"), receiverOfCallTo("n"))).containsExactly("n", "b");
+    }
+
+    @Test
+    void anotherClusterAtAFormerAddressDoesNotHideTheGroup() {
+        reply("a", view(group("foreign", 3, "a", ""), 1, "a"));
+        receiverOfCallTo("a");
+        router.learn(group("x", 9, "b", "a"));
+        assertThat(receiverOfCallTo("a")).isEqualTo("b");
+    }
+
+    @Test
     void olderMembersAreIgnored() {
         router.learn(group("x", 9, "c", "ab"));
         router.learn(group("x", 5, "b", "a"));

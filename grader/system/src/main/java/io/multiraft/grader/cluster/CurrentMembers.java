@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.collect.Maps;
 import io.multiraft.config.Config;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.membership.KnownGroups;
@@ -28,7 +29,7 @@ public final class CurrentMembers {
     /** Asks {@code configServers} which groups have changed. */
     public static CurrentMembers knownTo(List<Address> configServers) {
         try (GroupClient client = new GroupClient(configServers)) {
-            return new CurrentMembers(client.survey().otherGroups());
+            return new CurrentMembers(Maps.filterValues(client.survey().allGroups(), KnownGroups::hasChanged));
         }
     }
 

@@ -289,10 +289,9 @@ public final class ForegroundServers {
         });
     }
 
-    /** Whether the server at {@code address} was refused. */
+    /** Whether the server at {@code address} was refused, or was not even opened. */
     boolean isRefused(Address address) {
-        return servers.stream()
-                .anyMatch(each -> each.definition().address().equals(address) && refused.contains(each.name()));
+        return find(address).map(each -> refused.contains(each.name())).orElse(true);
     }
 
     /** The exit code of a process whose servers have stopped by themselves. */

@@ -5,18 +5,21 @@ import static io.multiraft.grader.cluster.GroupChangeException.refused;
 
 import io.multiraft.grader.cluster.GroupChangeException.Reason;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.ChangeMembersRequest.Kind;
 import io.multiraft.host.rpc.GroupChangeReply.Result;
 import io.multiraft.host.rpc.GroupView;
+import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -38,6 +41,7 @@ public final class GroupAdmin implements AutoCloseable {
     private final List<Address> servers;
     private final Duration timeout;
     private final Consumer<Text> onLongWait;
+    private final UnaryCalls calls;
     private final GroupClient client;
     private final long deadlineNanos;
 
@@ -61,6 +65,10 @@ public final class GroupAdmin implements AutoCloseable {
             return view().getGroup().getAddressesList().contains(server.text());
         }
 
+        boolean leads(KnownGroup group) {
+            return KnownGroups.isSameGroup(view().getGroup(), group);
+        }
+
         Optional<Address> bestSuccessor() {
             return survey.mostUpToDate(members().votersExcept(address));
         }
@@ -74,16 +82,22 @@ public final class GroupAdmin implements AutoCloseable {
      * @param onLongWait is told what a call waits for, whenever that takes more than a few seconds
      */
     public GroupAdmin(List<Address> servers, Duration timeout, Consumer<Text> onLongWait) {
+        this(servers, timeout, onLongWait, new GrpcCalls());
+    }
+
+    GroupAdmin(List<Address> servers, Duration timeout, Consumer<Text> onLongWait, UnaryCalls calls) {
+        this.calls = calls;
         this.servers = List.copyOf(servers);
         this.timeout = timeout;
         this.onLongWait = onLongWait;
-        this.client = new GroupClient(this.servers);
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.client = new GroupClient(this.servers, calls);
+        this.deadlineNanos = calls.nanoTime() + timeout.toNanos();
     }
 
-    /** The name of the group: {@code kv}, {@code config}, or {@code shard} and the gid. */
+    /** The name of the group in its cluster: {@code kv}, {@code config}, or {@code shard} and the gid. */
     public String name() {
-        return repeat(leader -> DONE).view().getName();
+        String name = repeat(leader -> DONE).view().getName();
+        return name.equals(RaftOnlyServer.KIND) ? KvLayers.KIND : name;
     }
 
     /** The committed members. */
@@ -102,7 +116,7 @@ public final class GroupAdmin implements AutoCloseable {
     public Address transfer(Optional<Address> target) {
         Address first = repeat(leader -> DONE).address();
         Predicate<Address> isWanted = server -> target.map(server::equals).orElse(!server.equals(first));
-        AtomicLong nextAttemptNanos = new AtomicLong(System.nanoTime());
+        AtomicLong nextAttemptNanos = new AtomicLong(calls.nanoTime());
         return repeat(leader ->
                         isWanted.test(leader.address()) ? DONE : requestTransfer(leader, target, nextAttemptNanos))
                 .address();
@@ -120,11 +134,11 @@ public final class GroupAdmin implements AutoCloseable {
         if (successor.isEmpty()) {
             return replyOf(target.map(List::of).orElse(leader.members().votersExcept(leader.address())));
         }
-        if (System.nanoTime() - nextAttemptNanos.get() >= 0) {
+        if (calls.nanoTime() - nextAttemptNanos.get() >= 0) {
             Optional<Result> result = client.transfer(leader.address(), successor.get());
             requireImplemented(result, Text.of("group.lacks-transfer", leader.address()));
             if (result.equals(Optional.of(Result.ACCEPTED))) {
-                nextAttemptNanos.set(System.nanoTime() + TRANSFER_INTERVAL.toNanos());
+                nextAttemptNanos.set(calls.nanoTime() + TRANSFER_INTERVAL.toNanos());
             }
         }
         return Optional.of(Text.of("group.handover", leader.address()));
@@ -162,9 +176,7 @@ public final class GroupAdmin implements AutoCloseable {
     }
 
     private Optional<Text> addLearner(Leader leader, Address server) {
-        if (leader.hasEverHad(server)) {
-            throw refused(Text.of("group.former-member", server));
-        }
+        requireUnused(leader, server);
         Optional<GroupView> view = client.describe(server);
         if (view.isEmpty()) {
             return Optional.of(Text.of(
@@ -172,14 +184,42 @@ public final class GroupAdmin implements AutoCloseable {
                     server,
                     Addresses.format(leader.members().voters())));
         }
-        String name = leader.view().getName();
-        if (!view.get().getJoined()
-                || view.get().hasGroup()
-                || !view.get().getName().equals(name)) {
-            throw refused(Text.of("group.not-joining", server, name));
+        requireJoining(leader, server, view.get());
+        if (!view.get().hasGroupToJoin() && !view.get().getAddress().isEmpty()) { // release 1.1.0 reports neither
+            return Optional.of(Text.of(
+                    "group.contact", server, Addresses.format(leader.members().voters())));
         }
         request(leader, Kind.ADD_LEARNER, server);
         return waitFor("group.commit");
+    }
+
+    private void requireUnused(Leader leader, Address server) {
+        if (leader.hasEverHad(server)) {
+            throw refused(Text.of("group.former-member", server));
+        }
+        client.otherGroups(leader.survey()).forEach((name, group) -> {
+            if (!name.equals(leader.view().getName())
+                    && group.getAddressesList().contains(server.text())) {
+                throw refused(Text.of("group.address-of-other-group", server, name));
+            }
+        });
+    }
+
+    /** Refuses a server that would stay a learner for ever. */
+    private static void requireJoining(Leader leader, Address server, GroupView view) {
+        String name = leader.view().getName();
+        if (!view.getAddress().isEmpty() && !view.getAddress().equals(server.text())) {
+            throw refused(Text.of("group.other-name", server, view.getAddress()));
+        } else if (!view.getJoined()
+                || !view.getName().equals(name)
+                || (view.hasGroup() && !leader.leads(view.getGroup()))) {
+            throw refused(Text.of("group.not-joining", server, name));
+        } else if (view.hasGroupToJoin() && !leader.leads(view.getGroupToJoin())) {
+            throw refused(Text.of(
+                    "group.joins-other-cluster",
+                    server,
+                    Addresses.format(leader.members().voters())));
+        }
     }
 
     private Optional<Text> promote(Leader leader, Address server) {
@@ -259,7 +299,7 @@ public final class GroupAdmin implements AutoCloseable {
             if (missing.isEmpty()) {
                 return leader.orElseThrow();
             }
-            long now = System.nanoTime();
+            long now = calls.nanoTime();
             if (now - deadlineNanos >= 0 || Thread.currentThread().isInterrupted()) {
                 throw new GroupChangeException(
                         Reason.TIMED_OUT, Text.of("group.timed-out", timeout.toSeconds(), missing.get()));
@@ -270,7 +310,7 @@ public final class GroupAdmin implements AutoCloseable {
                 noticeNanos = Long.MAX_VALUE;
                 onLongWait.accept(missing.get());
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            calls.await(new CompletableFuture<>(), POLL_INTERVAL);
         }
     }
 

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
+import io.multiraft.config.ConfigLayers;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.ChangeMembersRequest;
 import io.multiraft.host.rpc.DescribeRequest;
@@ -18,27 +13,34 @@ import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.rpc.TransferLeaderRequest;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A blocking client of the {@code GroupService} of one group. It follows the group when its members change. */
 final class GroupClient implements AutoCloseable {
-    private static final long TIMEOUT_MILLIS = 3_000;
 
     /** Once the leader has replied, a survey waits only this long for the others. */
-    private static final long STRAGGLER_MILLIS = 300;
+    private static final Duration STRAGGLER_TIME = Duration.ofMillis(300);
 
-    private final Map<Address, ManagedChannel> channels = new HashMap<>();
+    private final UnaryCalls calls;
+    private final List<Address> named;
     private List<Address> servers;
     private Optional<KnownGroup> known = Optional.empty();
 
     /** Creates a client of the group to which {@code servers} belong, or have belonged. */
     GroupClient(List<Address> servers) {
+        this(servers, new GrpcCalls());
+    }
+
+    GroupClient(List<Address> servers, UnaryCalls calls) {
+        this.calls = calls;
+        this.named = servers;
         this.servers = servers;
     }
 
@@ -50,6 +52,11 @@ final class GroupClient implements AutoCloseable {
             survey.group().ifPresent(group -> known = Optional.of(KnownGroups.newer(known.orElse(group), group)));
             known.ifPresent(group -> servers = Members.of(group.getMembers()).all());
             if (asked.containsAll(servers)) {
+                if (survey.leader().isEmpty()) { // the members may be those that an outdated server has named
+                    servers = Stream.concat(servers.stream(), named.stream())
+                            .distinct()
+                            .toList();
+                }
                 return survey;
             }
         }
@@ -62,39 +69,63 @@ final class GroupClient implements AutoCloseable {
 
     private GroupSurvey ask(List<Address> receivers) {
         Map<Address, CompletableFuture<Optional<GroupView>>> replies = new LinkedHashMap<>();
-        CompletableFuture<Void> enough = new CompletableFuture<>();
+        CompletableFuture<Void> leaderReplied = new CompletableFuture<>();
         for (Address server : receivers) {
             replies.put(server, requestView(server).thenApply(reply -> {
                 if (reply.filter(view -> GroupSurvey.isLeader(server, view)).isPresent()) {
-                    enough.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS);
+                    leaderReplied.complete(null);
                 }
                 return reply.filter(GroupView::hasGroup);
             }));
         }
-        CompletableFuture.anyOf(enough, CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new)))
-                .join();
+        CompletableFuture<Void> all = CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new));
+        calls.await(CompletableFuture.anyOf(leaderReplied, all), UnaryCalls.TIMEOUT);
+        calls.await(all, STRAGGLER_TIME);
         Map<Address, GroupView> views = new LinkedHashMap<>();
         replies.forEach((server, reply) -> reply.getNow(Optional.empty()).ifPresent(view -> views.put(server, view)));
-        known.or(() -> views.values().stream().map(GroupView::getGroup).findFirst())
+        known.or(() -> views.values().stream().map(GroupView::getGroup).max(Comparator.comparingLong(this::countNamed)))
                 .ifPresent(own -> views.values().removeIf(view -> !KnownGroups.isSameGroup(own, view.getGroup())));
         return new GroupSurvey(views);
     }
 
+    /** Tells the group that the user means from another cluster, which has taken over the address of a former member. */
+    private long countNamed(KnownGroup group) {
+        return named.stream()
+                .map(Address::text)
+                .filter(group.getAddressesList()::contains)
+                .count();
+    }
+
+    /** The other groups of the cluster by name, as far as the servers of {@code survey} and their config servers know. */
+    Map<String, KnownGroup> otherGroups(GroupSurvey survey) {
+        Map<String, KnownGroup> groups = survey.otherGroups();
+        KnownGroup configServers = groups.get(ConfigLayers.KIND);
+        if (configServers != null) {
+            GroupClient client =
+                    new GroupClient(Members.of(configServers.getMembers()).all(), calls);
+            client.known = Optional.of(configServers);
+            groups.putAll(client.survey().allGroups());
+        }
+        return groups;
+    }
+
     /** The view of any server; empty if it does not reply. */
     Optional<GroupView> describe(Address server) {
-        return requestView(server).join();
+        return resultOf(requestView(server));
     }
 
     private CompletableFuture<Optional<GroupView>> requestView(Address server) {
-        return call(server, GroupServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance());
+        return calls.call(
+                server,
+                GroupServiceGrpc.getDescribeMethod(),
+                DescribeRequest.newBuilder().setAllGroups(true).build());
     }
 
     /** Asks {@code leader} to hand over to {@code target}; empty if it does not reply. */
     Optional<Result> transfer(Address leader, Address target) {
         TransferLeaderRequest request =
                 TransferLeaderRequest.newBuilder().setTarget(target.text()).build();
-        return call(leader, GroupServiceGrpc.getTransferMethod(), request)
-                .join()
+        return resultOf(calls.call(leader, GroupServiceGrpc.getTransferMethod(), request))
                 .map(GroupChangeReply::getResult);
     }
 
@@ -104,39 +135,17 @@ final class GroupClient implements AutoCloseable {
                 .setKind(kind)
                 .setServer(server.text())
                 .build();
-        return call(leader, GroupServiceGrpc.getChangeMembersMethod(), request)
-                .join()
+        return resultOf(calls.call(leader, GroupServiceGrpc.getChangeMembersMethod(), request))
                 .map(GroupChangeReply::getResult);
     }
 
-    /** Any error counts as "no reply". */
-    private <Q, R> CompletableFuture<Optional<R>> call(Address server, MethodDescriptor<Q, R> method, Q request) {
-        ManagedChannel channel = channels.computeIfAbsent(
-                server, address -> StatusQuery.channelTo(address).orElse(null));
-        if (channel == null) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        channel.resetConnectBackoff();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        CompletableFuture<Optional<R>> result = new CompletableFuture<>();
-        FutureCallback<R> callback = new FutureCallback<>() {
-            @Override
-            public void onSuccess(R reply) {
-                result.complete(Optional.of(reply));
-            }
-
-            @Override
-            public void onFailure(Throwable error) {
-                result.complete(Optional.empty());
-            }
-        };
-        Futures.addCallback(
-                ClientCalls.futureUnaryCall(channel.newCall(method, options), request), callback, Runnable::run);
-        return result;
+    private <R> Optional<R> resultOf(CompletableFuture<Optional<R>> call) {
+        calls.await(call, UnaryCalls.TIMEOUT);
+        return call.getNow(Optional.empty());
     }
 
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        calls.close();
     }
 }

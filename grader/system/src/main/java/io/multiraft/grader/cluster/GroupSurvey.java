@@ -42,7 +42,14 @@ record GroupSurvey(Map<Address, GroupView> views) {
                 .max(Comparator.comparingLong(server -> views.get(server).getLastIndex()));
     }
 
-    /** The other groups whose members have changed, by name, as far as any server knows. */
+    /** The {@link #otherGroups} and the surveyed one. */
+    Map<String, KnownGroup> allGroups() {
+        Map<String, KnownGroup> groups = otherGroups();
+        views.values().forEach(view -> groups.merge(view.getName(), view.getGroup(), KnownGroups::newer));
+        return groups;
+    }
+
+    /** The other groups, by name, as far as any server knows. */
     Map<String, KnownGroup> otherGroups() {
         Map<String, KnownGroup> groups = new TreeMap<>();
         views.values()

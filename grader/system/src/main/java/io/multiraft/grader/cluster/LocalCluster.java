@@ -41,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -147,8 +148,9 @@ public record LocalCluster(
         }
         try (Stream<Path> files = Files.list(folder)) {
             Optional<String> unexpected = files.map(file -> file.getFileName().toString())
-                    .filter(name ->
-                            !SolutionFiles.isLeftover(name) && !name.matches(ClusterFile.SERVER_DIRECTORY_PATTERN))
+                    .filter(name -> !SolutionFiles.isLeftover(name)
+                            && !name.matches(ClusterFile.SERVER_DIRECTORY_PATTERN)
+                            && !name.startsWith("." + ClusterFile.FILE_NAME))
                     .sorted()
                     .findFirst();
             if (unexpected.isPresent()) {
@@ -210,6 +212,7 @@ public record LocalCluster(
         List<Group> all = allGroups(code, file);
         all.stream().flatMap(group -> group.directories().stream()).forEach(LocalCluster::requireKnownFormat);
         boolean hasData = existing.isPresent() && all.stream().anyMatch(Group::hasData);
+        boolean isNew = existing.isEmpty() && all.stream().noneMatch(Group::hasData);
         String portAdvice = existing.isEmpty()
                 ? Text.format("cluster.free-port-of-new-cluster")
                 : Text.format("cluster.free-port-of-old-cluster");
@@ -218,11 +221,18 @@ public record LocalCluster(
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
                 continue;
             }
-            group.servers()
-                    .forEach((directory, server) -> foreground.open(server.get(), directory, routes, portAdvice));
+            Set<Path> lost = group.lostFounders();
+            group.servers().forEach((directory, server) -> {
+                if (lost.contains(directory)) {
+                    foreground.printError(Text.format(
+                            "cluster.founder-lost", directory, server.get().address()));
+                } else {
+                    foreground.open(server.get().withFirstStart(isNew), directory, routes, portAdvice);
+                }
+            });
         }
         if (existing.isEmpty()) {
-            Json.write(folder.resolve(ClusterFile.FILE_NAME), file);
+            Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), file);
         }
         Set<Path> seen = new HashSet<>();
         all.forEach(group -> seen.addAll(group.directories()));
@@ -243,7 +253,7 @@ public record LocalCluster(
                 .ifPresent(file -> allGroups(code, file)
                         .forEach(group -> group.servers().forEach((directory, server) -> {
                             if (seen.add(directory)) {
-                                added.put(directory, server.get());
+                                added.put(directory, server.get().withFirstStart(true));
                             }
                         })));
         if (!added.isEmpty()) {
@@ -267,14 +277,23 @@ public record LocalCluster(
         }
     }
 
-    /** The definitions of the servers of a group, by their data directories. */
-    private record Group(Map<Path, Supplier<ServerDefinition>> servers) {
+    /** The definitions of the servers of a group, by their data directories; {@code founders} are those of the first. */
+    private record Group(Map<Path, Supplier<ServerDefinition>> servers, Set<Path> founders) {
         Set<Path> directories() {
             return servers.keySet();
         }
 
         boolean hasData() {
-            return directories().stream().anyMatch(directory -> Files.exists(directory.resolve("FORMAT")));
+            return directories().stream().anyMatch(Group::isUsed);
+        }
+
+        /** The first servers, if only later ones have data. On their own, they would take themselves for a new group. */
+        Set<Path> lostFounders() {
+            return hasData() && founders.stream().noneMatch(Group::isUsed) ? founders : Set.of();
+        }
+
+        private static boolean isUsed(Path directory) {
+            return Files.exists(directory.resolve("FORMAT"));
         }
     }
 
@@ -312,7 +331,12 @@ public record LocalCluster(
                 .forEach(id -> servers.put(
                         folder.resolve(ClusterFile.directoryName(name, id)),
                         () -> definition.apply(file.position(folder, name, id))));
-        return new Group(servers);
+        Set<Path> founders = IntStream.rangeClosed(
+                        1, file.firstServers(folder).get(name).size())
+                .mapToObj(id -> folder.resolve(ClusterFile.directoryName(name, id)))
+                .filter(servers::containsKey)
+                .collect(Collectors.toSet());
+        return new Group(servers, founders);
     }
 
     /** A single directory of a newer format must not leave the others migrated. */

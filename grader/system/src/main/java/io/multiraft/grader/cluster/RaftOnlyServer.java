@@ -44,7 +44,7 @@ import java.util.Optional;
  * service of lab 2, it has no sessions. It may execute a repeated command twice, so it refuses Append and Delete.
  */
 final class RaftOnlyServer implements Node, StateMachine {
-    private static final String KIND = "raft";
+    static final String KIND = "raft";
     private static final ByteString APPLIED_INDEX = Keys.ofText("applied");
     private static final ByteString KEY_PREFIX = Keys.ofText("key/");
 

@@ -101,7 +101,7 @@ final class ReferenceGroup implements AutoCloseable {
         for (int id = 1; id <= addresses.size(); id++) {
             ServerDefinition definition = definitions.apply(GroupPosition.of(id, addresses));
             servers.add(Server.open(
-                    definition,
+                    definition.withFirstStart(true),
                     folder.resolve(definition.identity().toString()),
                     Routes.DIRECT,
                     listener,

@@ -84,7 +84,7 @@ class ExportAndImportTest {
 
     private void start(ServerDefinition definition) throws Exception {
         Server server = Server.open(
-                definition,
+                definition.withFirstStart(true),
                 folder.resolve(definition.identity().toString()),
                 Routes.DIRECT,
                 HostListener.SILENT,

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import io.grpc.MethodDescriptor;
+import io.multiraft.node.Address;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The network and the clock, as a {@link GroupClient} and a {@link GroupAdmin} need them. */
+interface UnaryCalls extends AutoCloseable {
+    /** A call without a reply ends after this time. */
+    Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** Calls {@code method}. Any error counts as "no reply", and gives an empty result. */
+    <Q, R> CompletableFuture<Optional<R>> call(Address server, MethodDescriptor<Q, R> method, Q request);
+
+    /** Blocks until {@code future} is complete, but no longer than {@code limit}. */
+    void await(CompletableFuture<?> future, Duration limit);
+
+    /** The time since an arbitrary fixed moment. */
+    long nanoTime();
+
+    @Override
+    void close();
+}
