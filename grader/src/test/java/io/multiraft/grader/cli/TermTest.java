@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.Bytes;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.testing.SampleFiles;
@@ -24,10 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An instructor takes a class from the download of Canvas to the gradebook and the feedback pages. */
+@Tag("ci")
 class TermTest {
     private static final String ROSTER = """
             \uFEFFStudent,ID,SIS User ID,SIS Login ID,Section
@@ -127,7 +128,8 @@ class TermTest {
                 .contains("with a secret seed")
                 .doesNotContain("missing");
         SubmissionResult stone = new ResultFolder(folder.resolve("results"))
-                .result("lab1", "1004")
+                .copies("lab1")
+                .result("1004")
                 .orElseThrow();
         assertThat(stone.status()).isEqualTo(SubmissionResult.Status.GRADED);
         assertThat(stone.score()).isBetween(0L, 20L);
@@ -180,109 +182,20 @@ class TermTest {
                 .contains("Compared pairs: 6.");
     }
 
-    /** The code does not compile, which is the quickest way to a result. */
-    private void handIn(String name, String lab) {
-        FileAccess.write(
-                folder.resolve(name).resolve("A.java"), "package io.multiraft." + lab + "; // " + name + "\n}");
-    }
-
     @Test
-    void aLab2WithoutLab1GetsAWarningAndARemark() {
-        handIn("class/only-lab2", "lab2");
-        assertThat(run(0, "grade", "lab2", path("class"), "--no-isolated").out())
-                .containsSubsequence("warnings: 1", "step 2D needs lab 1", "grading 1");
-        assertThat(run(0, "table").out()).contains("step 2D needs lab 1, which is not in the submission");
-    }
+    void theErrorsOfTheCompilerReachTheStudentWithoutPathsOfThisMachine() {
+        Map<String, byte[]> code = skeleton();
+        code.put("RaftNode.java", bytes(text(code.get("RaftNode.java")) + "}"));
+        FileAccess.writeAll(folder.resolve("class/bob"), below(LAB1, code));
+        FileAccess.write(folder.resolve("class/zoe/notes.txt"), "");
 
-    @Test
-    void aTeamSharesOneResultAndAnOlderDownloadDoesNotReplaceANewerOne() {
-        FileAccess.write(folder.resolve("roster.csv"), "id,name,team\n1001,Lin,T1\n1002,Okafor,T1\n");
-        handIn("first/1001", "lab1");
-        handIn("first/stranger", "lab1");
-        handIn("second/1002", "lab1");
-        ResultFolder results = new ResultFolder(folder.resolve("results"));
-        run(0, "grade", "lab1", path("first"), "--no-isolated", "--roster", path("roster.csv"));
-        run(0, "grade", "lab1", path("second"));
-        assertThat(run(0, "grade", "lab1", path("first")).out())
-                .contains("1001 + 1002 keeps the result from another download");
+        run(0, "grade", "lab1", path("class"));
+        run(0, "export", "--format=gradescope");
 
-        assertThat(results.results("lab1"))
-                .extracting(result -> result.arrival().file())
-                .containsExactly("1002", "1002");
-        assertThat(results.replaced("lab1", "1002"))
-                .extracting(result -> result.arrival().file())
-                .containsExactly("1001");
-        assertThat(folder.resolve("results/lab1/replaced/1002/1/" + LAB1 + "A.java"))
+        assertThat(run(0, "table").out()).contains("lab1: does not compile", "lab1: empty");
+        assertThat(folder.resolve("results/exports/gradescope/lab1/bob.json"))
                 .content()
-                .contains("first/1001");
-        assertThat(run(0, "table").err())
-                .contains("these files in first belong to nobody, and are not graded: stranger");
-
-        assertThat(run(0, "grade", "lab1", path("second"), "--teams=none").out())
-                .contains("1001 no longer has a result");
-        assertThat(run(0, "table").out()).containsPattern("1001 +Lin +0 +0 +lab1: nothing handed in");
-    }
-
-    @Test
-    void groupsWhoseMembersHandInDifferentCodeAreNotTakenForTeams() {
-        FileAccess.write(folder.resolve("roster.csv"), "id,Group\n1001,Monday\n1002,Monday\n");
-        handIn("class/1001", "lab1");
-        handIn("class/1002", "lab1");
-        assertThat(run(2, "grade", "lab1", path("class"), "--roster", path("roster.csv"))
-                        .err())
-                .contains("--teams none");
-        assertThat(folder.resolve("results")).doesNotExist();
-    }
-
-    @Test
-    void theResultsOf15bfc1c8OpenWholeAndAreKeptWhenTheyAreGradedAgain() {
-        Path old = folder.resolve("old");
-        DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8.zip"), old);
-        String table = FileAccess.read(old.resolve("table.txt"));
-        assertThat(LabCommand.run("class", "table", "--results", path("old/results")))
-                .isEqualTo(new LabCommand(0, table, ""));
-
-        run(0, "merge", path("old/results"));
-        assertThat(run(0, "table", "--csv", path("table.csv")).out()).isEqualTo(table);
-        assertThat(folder.resolve("table.csv")).hasContent("\uFEFF" + FileAccess.read(old.resolve("table.csv")));
-        run(0, "export", "--format=gradescope", "--to", path("exports"));
-        SampleFiles.filesIn(old.resolve("exports"))
-                .forEach((name, content) ->
-                        assertThat(folder.resolve("exports").resolve(name)).hasContent(text(content)));
-        assertThat(run(2, "export", "--format=classroom50").err()).contains("has several");
-
-        ResultFolder results = new ResultFolder(folder.resolve("results"));
-        SubmissionResult alice = results.result("lab3", "alice").orElseThrow();
-        FileAccess.write(folder.resolve("roster.csv"), "id,login,name\n1,alice,Alice Ames\n2,bob,Bob Berg\n3,,王小明\n");
-        assertThat(run(0, "grade", "lab3", path("old/submissions"), "--roster", path("roster.csv"))
-                        .out())
-                .contains("with a secret seed", "another version of the grader: 1");
-        assertThat(results.replaced("lab3", "1"))
-                .extracting(SubmissionResult::report)
-                .containsExactly(alice.report());
-        assertThat(results.result("lab3", "1").orElseThrow().settings().seed())
-                .isEqualTo(alice.settings().seed());
-        assertThat(run(0, "table").out().lines().skip(1).limit(4).map(line -> line.replaceAll(" +", " ")))
-                .containsExactly(
-                        "1 Alice Ames 24 24 lab3: 3 days late (1 free): -20%",
-                        "2 Bob Berg 5 5 lab3: does not compile, graded again: asked for it, +5: explained the mistake",
-                        "3 王小明 0 0 lab3: empty",
-                        "");
-    }
-
-    @Test
-    void otherSettingsApplyToEverybodyOnceTheyAreAskedFor() {
-        handIn("first/alice", "lab1");
-        Path late = folder.resolve("late/bob/notes.txt");
-        FileAccess.write(late, "");
-        ResultFolder results = new ResultFolder(folder.resolve("results"));
-        run(0, "grade", "lab1", path("first"), "--no-isolated", "--seed=7");
-        assertThat(results.options("lab2").seed()).isEqualTo(7);
-        run(0, "grade", "lab1", path("late"), "--seed=8", "--change-settings");
-        assertThat(results.result("lab1", "alice").orElseThrow().settings().seed())
-                .isEqualTo(8);
-        assertThat(results.replaced("lab1", "alice"))
-                .extracting(result -> result.settings().seed())
-                .containsExactly(7L);
+                .contains("the code does not compile: " + LAB1 + "RaftNode.java")
+                .doesNotContain("seed", folder.toString());
     }
 }

@@ -29,10 +29,12 @@ public final class FailureDiagrams {
 
     private final Path home;
     private final ResultFolder results;
+    private final Term term;
     private final Map<String, Object> locks = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. */
-    public FailureDiagrams(Path home, ResultFolder results) {
+    public FailureDiagrams(Path home, ResultFolder results, Term term) {
+        this.term = term;
         this.home = home;
         this.results = results;
     }
@@ -44,11 +46,7 @@ public final class FailureDiagrams {
 
     /** The name depends on all that decides the failure, so that a diagram is never shown for another result. */
     private Path file(SubmissionResult result) {
-        String identity = result.code()
-                + result.settings()
-                + result.regradeReason()
-                + result.earlier().size()
-                + (result.regradeReason() == null ? "" : result.submission());
+        String identity = result.code() + result.settings();
         return results.diagrams(result.lab())
                 .resolve(Hashing.sha256()
                                 .hashString(identity, StandardCharsets.UTF_8)
@@ -61,10 +59,10 @@ public final class FailureDiagrams {
         // a grading deletes the files of earlier failures of its test
         synchronized (locks.computeIfAbsent(test.name(), name -> new Object())) {
             if (isMissing(result)) {
-                Duration timeLimit =
-                        Duration.ofMinutes(results.options(result.lab()).timeLimitMinutes());
+                LabRecord lab = term.lab(result.lab());
+                Duration timeLimit = Duration.ofMinutes(lab.facts().options().timeLimitMinutes());
                 new GradingProcess(home, timeLimit, sandbox)
-                        .analyse(test.name(), results.sources(result.lab()), result.submission(), result.settings())
+                        .analyse(test.name(), lab.store().code(result.code()), result.settings())
                         .report()
                         .map(report ->
                                 report.labs().get(0).steps().get(0).tests().get(0))

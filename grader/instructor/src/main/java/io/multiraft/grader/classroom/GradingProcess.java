@@ -3,7 +3,9 @@ package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.console.LanguageChoice;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -55,18 +58,19 @@ final class GradingProcess {
         this.sandbox = sandbox;
     }
 
-    /** Grades the repository {@code name} in the folder {@code sources}. */
-    Outcome grade(String lab, Path sources, String name, Settings settings) {
-        return grade(List.of(lab, "--brief"), sources, name, settings, Language.ENGLISH); // its messages are stored
+    /** Grades the repository that consists of {@code code}. */
+    Outcome grade(String lab, Map<String, byte[]> code, Settings settings) {
+        return grade(List.of(lab, "--brief"), code, settings, Language.ENGLISH); // its messages are stored
     }
 
     /** Runs one test of this repository. If it fails, the report names the page that shows the failure. */
-    Outcome analyse(String test, Path sources, String name, Settings settings) {
-        return grade(List.of(test), sources, name, settings, Language.current());
+    Outcome analyse(String test, Map<String, byte[]> code, Settings settings) {
+        return grade(List.of(test), code, settings, Language.current());
     }
 
-    private Outcome grade(List<String> target, Path sources, String name, Settings settings, Language language) {
-        try {
+    private Outcome grade(List<String> target, Map<String, byte[]> code, Settings settings, Language language) {
+        try (TemporaryFolder sources = new TemporaryFolder("lab-submission-")) {
+            FileAccess.writeAll(sources.path().resolve(SubmissionResult.ANYBODY), code);
             Path reportFile = Files.createTempFile("lab-report-", ".json");
             // all users of a machine can read the arguments of a process, but only its owner can read a temporary file
             Path seedOption = Files.createTempFile("lab-seed-", ".txt");
@@ -77,7 +81,7 @@ final class GradingProcess {
                 command.add(LanguageChoice.OPTION + "=" + language.code());
                 command.addAll(target);
                 // a relative path, so that the report does not depend on the location of the folder
-                command.addAll(List.of("--impl", "./" + name, "--jobs", "1"));
+                command.addAll(List.of("--impl", "./" + SubmissionResult.ANYBODY, "--jobs", "1"));
                 command.addAll(List.of("--schedules", Long.toString(settings.schedules())));
                 command.addAll(List.of("--json", reportFile.toString()));
                 command.add("@" + seedOption.toAbsolutePath());
@@ -86,7 +90,7 @@ final class GradingProcess {
                     command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
                     command.addAll(List.of("--sandbox", sandbox.name()));
                 }
-                return run(command, sources, reportFile);
+                return run(command, sources.path(), reportFile);
             } finally {
                 Files.deleteIfExists(reportFile);
                 Files.deleteIfExists(seedOption);

@@ -1,79 +1,199 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.classroom.SubmissionResult.Status;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/**
- * The problems that were found when the results of several machines were merged.
- *
- * @param missing submissions without a result, or for which the grader failed, for example {@code lab1: alice}
- * @param conflicts submissions with two different results, of which the first was kept
- * @param otherOptions what differs between folders that should have been graded alike, one line each
- */
-public record ResultMerge(List<String> missing, List<String> conflicts, List<String> otherOptions) {
-    /** Copies the results in {@code sources} to {@code target}, which may already contain some. */
-    public static ResultMerge into(ResultFolder target, List<ResultFolder> sources) {
-        List<String> conflicts = new ArrayList<>();
-        List<String> otherOptions = new ArrayList<>();
-        for (ResultFolder source : sources) {
-            List<String> labs = source.labs();
-            mergeRosterAndRules(source, target, otherOptions);
-            for (String lab : labs) {
-                mergeState(source, target, lab, otherOptions);
-                target.addSubmissions(lab, source.submissionNames(lab), source.submissionFiles(lab));
-                for (SubmissionResult result : source.results(lab)) {
-                    Optional<SubmissionResult> existing = target.result(lab, result.submission());
-                    if (existing.isEmpty() || existing.get().status() == Status.ERROR) {
-                        target.copy(source, result);
-                    } else if (!existing.get().hasSameOutcomeAs(result)) {
-                        conflicts.add(lab + ": " + result.submission());
-                    }
-                }
-            }
-        }
-        return new ResultMerge(missing(target), conflicts, otherOptions);
+/** Unites the facts of several folders. Where they contradict each other, those of the target stay. */
+public final class ResultMerge {
+    private final ResultFolder target;
+    private final Set<String> conflicts = new TreeSet<>();
+    private final List<String> otherOptions = new ArrayList<>();
+
+    /** Use it within {@link ResultFolder#update} of {@code target}. */
+    public ResultMerge(ResultFolder target) {
+        this.target = target;
     }
 
-    private static void mergeRosterAndRules(ResultFolder source, ResultFolder target, List<String> differences) {
-        if (target.roster().isEmpty()) {
-            source.roster().ifPresent(target::writeRoster);
-        } else if (source.roster().isPresent() && !source.roster().equals(target.roster())) {
-            differences.add(source.root() + " has another roster");
+    /** The submissions about which the folders disagree, for example {@code lab1: alice}. */
+    public Set<String> conflicts() {
+        return conflicts;
+    }
+
+    /** What differs between folders that should have been graded alike, one line each. */
+    public List<String> otherOptions() {
+        return otherOptions;
+    }
+
+    /** Adds the facts {@code theirs}, which were read from {@code source}. */
+    public void add(ResultFolder source, Term theirs) {
+        Term ours = target.read();
+        addRules(source);
+        boolean hasLaterLab = ours.labs().isEmpty()
+                || theirs.labs().lastKey().compareTo(ours.labs().lastKey()) > 0;
+        theirs.roster()
+                .map(roster -> ours.roster()
+                        .map(own -> hasLaterLab ? roster.including(own) : own)
+                        .orElse(roster))
+                .ifPresent(target::writeRoster);
+        for (LabRecord lab : theirs.labs().values()) {
+            LabRecord own = target.labOrNew(ours, lab.name());
+            List<Attempt> attempts = lab.facts().attempts().stream()
+                    .filter(attempt -> attempt.origin().owners().isEmpty()
+                            || !Collections.disjoint(lab.membersOf(attempt), lab.submissions()))
+                    .toList();
+            own.store().addAll(lab.store(), lab.facts().attempts());
+            if (ours.labs().containsKey(lab.name())) {
+                compareOptions(source, own, lab);
+                target.write(own.with(united(own.facts(), lab.facts(), united(own, lab.store(), attempts))));
+            } else {
+                target.write(lab);
+            }
         }
+    }
+
+    private void addRules(ResultFolder source) {
         if (Files.isRegularFile(source.rulesFile())) {
             byte[] rules = FileAccess.readBytes(source.rulesFile());
             if (!Files.exists(target.rulesFile())) {
                 FileAccess.write(target.rulesFile(), rules);
             } else if (!Arrays.equals(rules, FileAccess.readBytes(target.rulesFile()))) {
-                differences.add(source.root() + " has another " + ResultFolder.RULES);
+                otherOptions.add(source.root() + " has another " + ResultFolder.RULES);
             }
         }
     }
 
-    private static void mergeState(ResultFolder source, ResultFolder target, String lab, List<String> differences) {
-        source.state(lab).ifPresent(state -> {
-            LabState existing = target.state(lab).orElse(state);
-            List<String> options = state.options().differencesTo(existing.options());
-            if (!options.isEmpty()) {
-                differences.add(source.root() + " has graded " + lab + " with " + String.join(" and ", options));
-            }
-            target.writeState(lab, state.updatedBy(existing));
-        });
+    private void compareOptions(ResultFolder source, LabRecord ours, LabRecord theirs) {
+        List<String> options =
+                theirs.facts().options().differencesTo(ours.facts().options());
+        if (!options.isEmpty()) {
+            otherOptions.add(source.root() + " has graded " + ours.name() + " with " + String.join(" and ", options));
+        }
+        if (ours.roster().isPresent()
+                && theirs.roster().isPresent()
+                && !ours.roster().equals(theirs.roster())) {
+            otherOptions.add(source.root() + " has another roster for " + ours.name());
+        }
     }
 
-    private static List<String> missing(ResultFolder target) {
-        return target.labs().stream()
-                .flatMap(lab -> target.submissionNames(lab).stream()
-                        .filter(name -> target.result(lab, name)
-                                .filter(result -> result.status() != Status.ERROR)
-                                .isEmpty())
-                        .map(name -> lab + ": " + name))
+    private static LabFacts united(LabFacts ours, LabFacts theirs, List<Attempt> attempts) {
+        LabFacts withRoster = ours.roster() == null ? theirs : ours;
+        List<Assignment> assignments = Stream.concat(
+                        theirs.assignments().stream()
+                                .filter(each -> !ours.assignments().contains(each)),
+                        ours.assignments().stream())
                 .toList();
+        List<LabFacts.Stray> strays = Stream.concat(ours.strays().stream(), theirs.strays().stream())
+                .distinct()
+                .filter(stray -> assignments.stream()
+                        .noneMatch(each -> each.file().equals(stray.name())
+                                && stray.fingerprint().equals(each.fingerprint())))
+                .toList();
+        return new LabFacts(
+                ours.options(),
+                withRoster.roster(),
+                withRoster.ownsRoster(),
+                attempts,
+                assignments,
+                strays,
+                Sets.union(ours.hiddenTests(), theirs.hiddenTests()));
+    }
+
+    private List<Attempt> united(LabRecord lab, LabStore source, List<Attempt> theirs) {
+        List<Attempt> all = new ArrayList<>(lab.facts().attempts());
+        List<Attempt> onlyOurs = all.stream()
+                .filter(own -> theirs.stream().noneMatch(own::isSameAs))
+                .toList();
+        for (int i = 0; i < theirs.size(); i++) {
+            Attempt attempt = theirs.get(i);
+            int known = Iterables.indexOf(all, own -> own.isSameAs(attempt));
+            if (known >= 0) {
+                all.set(known, united(lab, source, all.get(known), attempt));
+                continue;
+            }
+            List<Attempt> later = theirs.subList(i + 1, theirs.size()).stream()
+                    .filter(attempt::sharesOwnerWith)
+                    .toList();
+            int place = Iterables.indexOf(all, own -> later.stream().anyMatch(own::isSameAs));
+            Optional<Attempt> rival =
+                    onlyOurs.stream().filter(own -> areUnordered(own, attempt)).findFirst();
+            if (place < 0 && rival.isPresent()) {
+                addConflict(lab, attempt);
+                place = all.indexOf(rival.get());
+            }
+            all.add(place < 0 ? all.size() : place, attempt);
+        }
+        // one folder may have read what the other has only listed
+        return all.stream()
+                .filter(attempt -> !attempt.isUnread()
+                        || all.stream()
+                                .noneMatch(other -> !other.isUnread()
+                                        && other.sharesOwnerWith(attempt)
+                                        && other.arrival()
+                                                .file()
+                                                .equals(attempt.arrival().file())))
+                .toList();
+    }
+
+    private static boolean areUnordered(Attempt first, Attempt second) {
+        return first.sharesOwnerWith(second)
+                && first.code() != null
+                && second.code() != null
+                && !first.code().equals(second.code())
+                && !AttemptOrder.isKnown(first, second)
+                && !AttemptOrder.hasOlderFiles(first, second)
+                && !AttemptOrder.hasOlderFiles(second, first);
+    }
+
+    /** The instructor's decisions in either folder count: an owner, accepted code, and regrades. */
+    private Attempt united(LabRecord lab, LabStore source, Attempt ours, Attempt theirs) {
+        if (ours.isUnread()) {
+            return theirs;
+        }
+        boolean isDecidedThere = theirs.origin().ownership() == Ownership.INSTRUCTOR
+                && ours.origin().ownership() != Ownership.INSTRUCTOR;
+        return new Attempt(
+                isDecidedThere ? theirs.origin() : ours.origin(),
+                ours.arrival().time() == null
+                        ? ours.arrival().at(theirs.arrival().time())
+                        : ours.arrival(),
+                theirs.code() != null && theirs.rejection() == null ? null : ours.rejection(),
+                ours.code() == null ? List.of() : revisions(lab, source, ours, theirs));
+    }
+
+    private List<Revision> revisions(LabRecord lab, LabStore source, Attempt ours, Attempt theirs) {
+        int common = Math.min(ours.revisions().size(), theirs.revisions().size());
+        Revision own = ours.revisions().get(common - 1);
+        Revision other = theirs.revisions().get(common - 1);
+        if (!own.code().equals(other.code())) {
+            addConflict(lab, ours);
+        } else if (theirs.revisions().size() > common) {
+            return (own.settings().equals(other.settings()) ? theirs : theirs.with(own.settings())).revisions();
+        } else if (ours.revisions().size() == common && source.hasVerdict(other)) {
+            if (!lab.store().hasVerdict(own)) { // each machine may have built its own grader
+                return (other.settings().withGrader(own.settings().grader()).equals(own.settings()) ? theirs : ours)
+                        .revisions();
+            } else if (lab.store().result(own).orElseThrow().score()
+                    != source.result(other).orElseThrow().score()) {
+                addConflict(lab, ours);
+            }
+        }
+        return ours.revisions();
+    }
+
+    private void addConflict(LabRecord lab, Attempt attempt) {
+        lab.membersOf(attempt).forEach(name -> conflicts.add(lab.name() + ": " + name));
     }
 }

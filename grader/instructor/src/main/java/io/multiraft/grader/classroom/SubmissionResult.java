@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param submission name of the submission
  * @param reason why the submission was not graded, in one or more lines for the student; null if it was graded
- * @param code hash of the student's code; null if none was found
+ * @param code hash of the code that was graded; null if none was found
  * @param settings what else the result depends on
  * @param report points and failures; null if the grader has written none
  * @param regradeReason reason given to {@code ./lab class regrade}; null if {@code ./lab class grade} has created this
@@ -47,6 +47,9 @@ public record SubmissionResult(
         Arrival arrival,
         Integer timeLimitMinutes,
         StoredText reasonText) {
+    /** The name under which code is graded. Equal code is graded once, so a report must name no student. */
+    static final String ANYBODY = "submission";
+
     /** Whether a submission was graded, or why not. */
     public enum Status {
         GRADED,
@@ -85,13 +88,18 @@ public record SubmissionResult(
      * @param schedules total number of runs of the randomized and model-based tests
      * @param grader hash of the grader and its tests
      */
-    public record Settings(long seed, boolean isolated, long schedules, String grader) {}
+    public record Settings(long seed, boolean isolated, long schedules, String grader) {
+        /** The same options with another version of the grader. */
+        public Settings withGrader(String version) {
+            return new Settings(seed, isolated, schedules, version);
+        }
+    }
 
     /** The result of a submission for which the grader has written {@code report}. */
-    static SubmissionResult graded(String submission, String lab, String code, Settings settings, GradeReport report) {
+    static SubmissionResult graded(String lab, String code, Settings settings, GradeReport report) {
         return new SubmissionResult(
                 lab,
-                submission,
+                ANYBODY,
                 report.hasErrors() ? Status.ERROR : Status.GRADED,
                 report.hasErrors() ? Text.english("feedback.grader-failed-in-tests") : null,
                 report.score(),
@@ -106,26 +114,41 @@ public record SubmissionResult(
                 null);
     }
 
-    /**
-     * Whether this result still applies to the submission, whose code now has the hash {@code currentHash}. A result of
-     * {@code ./lab class regrade} stays valid even if the settings have changed. A higher time limit gives a
-     * submission that ran out of time another chance.
-     */
-    boolean isStillValid(String currentHash, Settings currentSettings, int currentLimitMinutes) {
-        return currentHash.equals(code)
-                && (status != Status.TIMED_OUT || (timeLimitMinutes != null && timeLimitMinutes >= currentLimitMinutes))
-                && (regradeReason != null || (dependsOnSettings() && currentSettings.equals(settings)));
+    /** A result without points and without a report, of nobody in particular. */
+    static SubmissionResult withoutPoints(
+            String lab,
+            Status status,
+            Text reason,
+            long max,
+            String code,
+            Settings settings,
+            Integer timeLimitMinutes) {
+        return new SubmissionResult(
+                lab,
+                ANYBODY,
+                status,
+                reason.toString(),
+                0,
+                max,
+                code,
+                settings,
+                null,
+                null,
+                List.of(),
+                null,
+                timeLimitMinutes,
+                new StoredText(reason));
     }
 
-    /** A copy of this result that replaces {@code replaced} and keeps it in {@link #earlier}. */
-    SubmissionResult replacing(SubmissionResult replaced, String newRegradeReason) {
-        List<SubmissionResult> all = new ArrayList<>();
-        all.add(replaced.copy(replaced.submission, replaced.regradeReason, List.of(), replaced.arrival));
-        all.addAll(replaced.earlier);
-        return copy(submission, newRegradeReason, all, replaced.arrival);
+    /** Whether the same code and settings deserve another run: the grader has failed, or there is more time now. */
+    boolean needsAnotherRun(int currentLimitMinutes) {
+        return status == Status.ERROR
+                || (status == Status.TIMED_OUT && (timeLimitMinutes == null || timeLimitMinutes < currentLimitMinutes));
     }
 
-    private SubmissionResult copy(String name, String why, List<SubmissionResult> newEarlier, Arrival newArrival) {
+    /** This outcome as the result of the submission {@code name}. */
+    SubmissionResult of(
+            String name, String newCode, String why, List<SubmissionResult> newEarlier, Arrival newArrival) {
         return new SubmissionResult(
                 lab,
                 name,
@@ -133,7 +156,7 @@ public record SubmissionResult(
                 reason,
                 score,
                 max,
-                code,
+                newCode,
                 settings,
                 why,
                 report,
@@ -143,14 +166,9 @@ public record SubmissionResult(
                 reasonText);
     }
 
-    /** The same result for a submission that has arrived in another way. */
-    SubmissionResult with(Arrival newArrival) {
-        return copy(submission, regradeReason, earlier, newArrival);
-    }
-
-    /** The same result for another student. */
-    SubmissionResult renamed(String name) {
-        return copy(name, regradeReason, earlier, arrival);
+    /** The outcome alone, as it is stored for everybody with this code. */
+    SubmissionResult anonymous() {
+        return of(ANYBODY, code, null, List.of(), null);
     }
 
     /** A text that is the same for all who have handed in this code together; empty for a single student. */
@@ -161,18 +179,22 @@ public record SubmissionResult(
     /** Whether the grader has run on code and has come to a verdict, which other settings could change. */
     public boolean dependsOnSettings() {
         return code != null
-                && regradeReason == null
                 && EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES, Status.TIMED_OUT)
                         .contains(status);
-    }
-
-    /** Whether {@code other} differs at most in how the submission has arrived. */
-    public boolean hasSameOutcomeAs(SubmissionResult other) {
-        return equals(other.with(arrival));
     }
 
     /** The reason, which can be shown in any language. */
     public Text translatableReason() {
         return StoredText.or(reasonText, reason);
+    }
+
+    /** The points in one line; if the submission was not graded, also the reason. */
+    public String summary() {
+        return score + "/" + max
+                + (status == Status.GRADED
+                        ? ""
+                        : "  "
+                                + UntrustedText.printable(
+                                        reason.lines().findFirst().orElse("")));
     }
 }

@@ -19,13 +19,9 @@ class SubmissionResultTest {
 
     @Test
     void onlyAHigherTimeLimitGivesASlowSubmissionAnotherChance() {
-        assertThat(result(Status.TIMED_OUT, 20).isStillValid("code", SETTINGS, 20))
-                .isTrue();
-        assertThat(result(Status.TIMED_OUT, 20).isStillValid("code", SETTINGS, 30))
-                .isFalse();
-        assertThat(result(Status.TIMED_OUT, null).isStillValid("code", SETTINGS, 20))
-                .isFalse();
-        assertThat(result(Status.GRADED, null).isStillValid("code", SETTINGS, 30))
-                .isTrue();
+        assertThat(result(Status.TIMED_OUT, 20).needsAnotherRun(20)).isFalse();
+        assertThat(result(Status.TIMED_OUT, 20).needsAnotherRun(30)).isTrue();
+        assertThat(result(Status.TIMED_OUT, null).needsAnotherRun(20)).isTrue();
+        assertThat(result(Status.GRADED, null).needsAnotherRun(30)).isFalse();
     }
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import io.multiraft.grader.classroom.CodeGrader;
+import io.multiraft.grader.classroom.ProcessGrader;
+import io.multiraft.grader.launcher.LabHome;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 
 /** Grades a class and evaluates the results. */
@@ -10,10 +14,27 @@ import picocli.CommandLine.Command;
         subcommands = {
             ClassGradeCommand.class,
             ClassTableCommand.class,
+            ClassExplainCommand.class,
             ClassFeedbackCommand.class,
             ClassRegradeCommand.class,
             ClassExportCommand.class,
             ClassSimilarCommand.class,
             ClassMergeCommand.class
         })
-public final class ClassCommand {}
+public final class ClassCommand {
+    private final Function<String, CodeGrader> graders;
+
+    /** Grades in other processes. */
+    public ClassCommand() {
+        this(lab -> new ProcessGrader(LabHome.path(), lab));
+    }
+
+    /** {@code graders} returns the grader of a lab. */
+    public ClassCommand(Function<String, CodeGrader> graders) {
+        this.graders = graders;
+    }
+
+    CodeGrader grader(String lab) {
+        return graders.apply(lab);
+    }
+}

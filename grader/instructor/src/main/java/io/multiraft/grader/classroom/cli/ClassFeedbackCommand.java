@@ -5,16 +5,21 @@ import io.multiraft.grader.classroom.FailureDiagrams;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.export.FeedbackPage;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.run.Sandbox;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +37,10 @@ final class ClassFeedbackCommand extends Subcommand {
     @Mixin
     private RulesOptions rules;
 
-    @Option(names = "--to", paramLabel = "DIR")
+    @Option(names = "--lab", paramLabel = "LAB")
+    private String lab;
+
+    @Option(names = "--to", paramLabel = "DIR|ZIP")
     private Path target;
 
     @Option(names = "--no-diagrams")
@@ -42,7 +50,7 @@ final class ClassFeedbackCommand extends Subcommand {
     private int jobs = Runtime.getRuntime().availableProcessors();
 
     private final Map<String, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
-    private ResultFolder results;
+    private Term term;
     private FailureDiagrams diagrams;
     private Set<String> hiddenTests;
 
@@ -51,20 +59,46 @@ final class ClassFeedbackCommand extends Subcommand {
         if (jobs < 1) {
             throw new IllegalArgumentException("--jobs must be positive");
         }
-        results = options.results();
+        ResultFolder results = options.results();
         GradeTable table = rules.table(results);
         table.notes().forEach(this::printNotice);
-        hiddenTests = options.hiddenTests();
-        diagrams = new FailureDiagrams(LabHome.path(), results);
+        term = table.term();
+        Optional<String> onlyLab =
+                Optional.ofNullable(lab).map(name -> term.lab(name).name());
+        hiddenTests = ClassOptions.hiddenTests(term);
+        diagrams = new FailureDiagrams(LabHome.path(), results, term);
         Path folder = target == null ? results.root().resolve("feedback") : target;
-        Jobs.forEach(
-                table.rows(),
-                jobs,
-                row -> FileAccess.write(
-                        folder.resolve(FileNames.portable(row.name()) + ".html"),
-                        FeedbackPage.of(row, hiddenTests, this::diagram)));
-        printLine("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
+        if (folder.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(folder)) {
+            writeArchive(table);
+        } else {
+            Jobs.forEach(
+                    table.rows(),
+                    jobs,
+                    row -> FileAccess.write(
+                            folder.resolve(FileNames.portable(row.name()) + ".html"),
+                            FeedbackPage.of(row, onlyLab, hiddenTests, this::diagram)));
+            printLine("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
+        }
         return ExitCode.OK;
+    }
+
+    private void writeArchive(GradeTable table) {
+        if (lab == null && table.labs().size() > 1) {
+            throw new IllegalArgumentException(
+                    "an archive holds one lab; choose it with --lab " + String.join(" or --lab ", table.labs()));
+        }
+        String chosen = lab == null ? table.labs().get(0) : lab;
+        FeedbackArchive archive = new FeedbackArchive(term.lab(chosen), table.rows());
+        List<Row> rows = table.rows().stream()
+                .filter(row -> archive.has(row) && !row.grades().get(chosen).isPending())
+                .toList();
+        Jobs.forEach(
+                rows,
+                jobs,
+                row -> archive.add(row, FeedbackPage.of(row, Optional.of(chosen), hiddenTests, this::diagram)));
+        FileAccess.write(target.toAbsolutePath(), archive.bytes());
+        archive.notes().forEach(this::printNotice);
+        printLine("wrote " + Quantity.of(rows.size(), "page") + " about " + chosen + " to " + target);
     }
 
     private Optional<String> diagram(SubmissionResult result) {
@@ -77,7 +111,7 @@ final class ClassFeedbackCommand extends Subcommand {
                         sandbox = sandboxes.computeIfAbsent(
                                 result.lab() + result.settings().isolated(),
                                 any -> ClassGradingOptions.checkSandbox(
-                                        results.options(result.lab()).with(result.settings()), err()));
+                                        term.lab(result.lab()).facts().options().with(result.settings()), err()));
                     }
                     Optional<String> page = diagrams.page(result, test, sandbox);
                     if (page.isEmpty()) {

@@ -1,45 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.ClassGrading;
-import io.multiraft.grader.classroom.EarlierDownloads;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.classroom.LabState;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Registration;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.Assignments;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Intake;
-import io.multiraft.grader.classroom.download.IntakeReport;
+import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.HandIn;
+import io.multiraft.grader.classroom.table.GradeChanges;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
-import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
-import io.multiraft.grader.run.TestCase;
-import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** Grades all submissions for a lab. */
 @Command(name = "grade")
@@ -77,199 +79,157 @@ final class ClassGradeCommand extends Subcommand {
     @Option(names = "--accept-changed-code", negatable = true)
     private Boolean acceptsChangedCode;
 
-    private final Map<Status, Integer> submissionsByStatus = new EnumMap<>(Status.class);
+    @ParentCommand
+    private ClassCommand parent;
+
+    private final Map<Boolean, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
     private ResultFolder results;
-    private int completed;
-    private int newResults;
-    private int total;
-    private long startNanos;
+    private ClassState state;
+    private CodeGrader grader;
+    private LabOptions chosen;
+    private Optional<Roster> roster;
+    private Intake intake;
+    private List<Assignment> assignments = List.of();
+    private GradeChanges changes;
 
     @Override
     public Integer call() {
         if (jobs != null && jobs < 1) {
             throw new IllegalArgumentException("--jobs must be positive");
         }
-        List<TestCase> tests = ClassOptions.testsOf(lab);
+        grader = parent.grader(LabDescription.named(lab).name());
         Part chosenPart = Part.parse(part);
         results = new ResultFolder(resultsPath);
-        LabOptions chosen = chosenOptions();
-        Optional<Roster> roster = rosterOptions.roster(results, this::printLine);
-        Map<String, String> assigned =
-                new TreeMap<>(results.state(lab).map(LabState::assigned).orElse(Map.of()));
-        Intake intake = read(roster, assigned);
-        Map<HandIn, String> notGraded =
-                roster.isEmpty() ? Map.of() : replacedByOtherDownloads(intake, assigned.keySet());
-        if (intake.handIns().isEmpty()
-                && intake.strays().stream().noneMatch(stray -> assigned.containsKey(stray.name()))) {
+        state = new ClassState(results, this::printNotice);
+        Term term = results.read();
+        LabRecord stored = results.labOrNew(term, lab);
+        chosen = chosenOptions(stored);
+        roster = rosterOptions.roster(term, lab, this::printLine);
+        intake = read(rosterOptions.apply(term, stored, roster).lab(lab));
+        GradeTable preview = withDownload(term);
+        new IntakeReport(intake, preview, lab).lines().forEach(this::printLine);
+        if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
         } else if (isDryRun) {
+            new GradeChanges(results, state.table(term))
+                    .lines("grades that would change", preview)
+                    .forEach(this::printLine);
             printLine("This was a dry run: nothing was graded or stored.");
             return ExitCode.OK;
         }
-        roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, results));
-        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
-        List<String> strays = intake.strays().stream()
-                .filter(Intake.Stray::needsAttention)
-                .map(Intake.Stray::name)
-                .toList();
-        String download =
-                String.valueOf(submissions.toAbsolutePath().normalize().getFileName());
-        LabState state = new LabState(chosen, assigned, Map.of(download, strays), new TestCatalogue().hiddenNames());
-        results.writeState(
-                lab, results.state(lab).map(stored -> stored.updatedBy(state)).orElse(state));
-        roster.ifPresent(results::writeRoster);
-        List<HandIn> handIns = register(intake, roster, notGraded);
-        grade(new ClassGrading(LabHome.path(), results, tests, chosen, sandbox), handIns, chosenPart, chosen);
-        return submissionsByStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+        roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, term.rosterOf(lab)));
+        sandbox(chosen);
+        return grade(results.update(this::store), chosenPart);
     }
 
-    private LabOptions chosenOptions() {
-        LabOptions stored = results.options(lab);
-        LabOptions chosen = options.over(stored, acceptsChangedCode);
-        List<String> differences = stored.differencesTo(chosen);
+    private LabOptions chosenOptions(LabRecord stored) {
+        LabOptions wanted = options.over(stored.facts().options(), acceptsChangedCode);
+        List<String> differences = stored.facts().options().differencesTo(wanted);
         if (!differences.isEmpty()
                 && !changesSettings
-                && results.results(lab).stream().anyMatch(result -> result.code() != null)) {
+                && stored.facts().attempts().stream()
+                        .flatMap(attempt -> attempt.revisions().stream())
+                        .anyMatch(stored.store()::hasVerdict)) {
             throw new IllegalArgumentException("the results of " + lab + " in " + resultsPath + " were graded with "
                     + String.join(" and ", differences)
                     + "; leave these options out to keep this, or add --change-settings to grade everybody again");
         }
-        return chosen;
+        changesSettings |= !differences.isEmpty();
+        return wanted;
     }
 
-    /** Reads all submissions, and prints what was found. Adds the owners from the command line to {@code assigned}. */
-    private Intake read(Optional<Roster> roster, Map<String, String> assigned) {
-        Intake intake;
+    private Sandbox.Mode sandbox(LabOptions wanted) {
+        return sandboxes.computeIfAbsent(wanted.isolated(), any -> ClassGradingOptions.checkSandbox(wanted, err()));
+    }
+
+    private Intake read(LabRecord record) {
+        UploadReader reader = new UploadReader(results.nameOf(submissions), lab, LabHome.path());
         try (Download download = new Download(submissions)) {
-            if (roster.isEmpty()) {
-                intake = Intake.byFileNames(download, results.submissionFiles(lab), lab, LabHome.path());
-            } else {
-                StudentIndex index = new StudentIndex(roster.get());
-                assigned.putAll(rosterOptions.assigned(index));
-                intake = Intake.byRoster(download, index, assigned, lab, LabHome.path());
-                for (String file : rosterOptions.assigned(index).keySet()) {
-                    if (!intake.contains(file)) {
-                        throw new IllegalArgumentException("--assign: " + submissions + " has no file " + file
-                                + "; name it as --dry-run shows it");
-                    }
-                }
+            if (record.roster().isEmpty()) {
+                return Intake.byFileNames(download, record.files(), reader);
             }
-        }
-        IntakeReport.lines(intake, roster, Set.copyOf(results.submissionNames(lab)))
-                .forEach(this::printLine);
-        return intake;
-    }
-
-    /** The submissions that must not replace a result from another download, with the reasons. */
-    private Map<HandIn, String> replacedByOtherDownloads(Intake intake, Set<String> assigned) {
-        Map<HandIn, String> reasons = new LinkedHashMap<>();
-        EarlierDownloads earlier = new EarlierDownloads(results, lab);
-        for (HandIn handIn : intake.handIns()) {
-            earlier.reasonToKeepResult(handIn, intake, assigned).ifPresent(reason -> {
-                printLine(String.join(" + ", handIn.names()) + " keeps the result from another download: " + reason);
-                reasons.put(handIn, reason);
-            });
-        }
-        return reasons;
-    }
-
-    /** Adds the submissions to the class, and returns those that need a result. */
-    private List<HandIn> register(Intake intake, Optional<Roster> roster, Map<HandIn, String> notGraded) {
-        EarlierDownloads earlier = new EarlierDownloads(results, lab);
-        List<HandIn> handIns = intake.handIns().stream()
-                .filter(handIn -> !notGraded.containsKey(handIn))
-                .toList();
-        Map<String, String> files = new HashMap<>();
-        handIns.forEach(handIn ->
-                handIn.names().forEach(name -> files.put(name, handIn.arrival().file())));
-        results.addSubmissions(lab, files.keySet(), files);
-        notGraded.forEach(earlier::keepResult);
-        if (roster.isPresent()) {
-            earlier.adoptResults(intake, roster.get());
-            earlier.withdrawResults(intake)
-                    .forEach(name ->
-                            printLine(name + " no longer has a result, because its file now belongs to somebody else"));
-        }
-        return handIns;
-    }
-
-    private void grade(ClassGrading grading, List<HandIn> handIns, Part chosenPart, LabOptions chosen) {
-        Set<String> current =
-                handIns.stream().flatMap(handIn -> handIn.names().stream()).collect(Collectors.toSet());
-        List<String> others = new ArrayList<>(results.submissionNames(lab));
-        others.removeAll(current);
-        List<HandIn> work = new ArrayList<>(chosenPart.of(handIns));
-        if (changesSettings) {
-            for (String name : chosenPart.of(others)) {
-                results.result(lab, name)
-                        .filter(SubmissionResult::dependsOnSettings)
-                        .map(grading::stored)
-                        .ifPresent(work::add);
-            }
-            others.clear();
-        }
-        total = work.size();
-        int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;
-        int outdated = grading.withOtherSettings(
-                        work.stream().map(handIn -> handIn.names().get(0)).toList())
-                .size();
-        if (outdated > 0) {
-            printLine("Results from other settings or another version of the grader: " + outdated + ". They are graded"
-                    + " again, and kept in " + resultsPath.resolve(lab).resolve("replaced") + ".");
-        }
-        printLine("grading " + total
-                + (total == 1 ? " submission" : " submissions, " + Math.min(total, threads) + " at a time")
-                + (RunSeeds.from(chosen.seed()).isSecret()
-                        ? ", with a secret seed"
-                        : ", with a seed that students know"));
-        startNanos = System.nanoTime();
-        grading.grade(work, threads, this::handleResult);
-        printSummary(others, grading.withOtherSettings(others).size());
-    }
-
-    private void handleResult(SubmissionResult result, Optional<SubmissionResult> earlier) {
-        completed++;
-        submissionsByStatus.merge(result.status(), 1, Integer::sum);
-        if (earlier.filter(result::hasSameOutcomeAs).isEmpty()) {
-            newResults++;
-            printLine(String.format(
-                    Locale.ROOT,
-                    "%d/%d  %s  %s%s%s",
-                    completed,
-                    total,
-                    result.submission(),
-                    ClassOptions.describe(result),
-                    earlier.filter(old -> old.score() != result.score())
-                            .map(old -> "  (before: " + old.score() + ")")
-                            .orElse(""),
-                    remainingTime()));
+            StudentIndex index = new StudentIndex(record.roster().get());
+            Map<String, String> storedFiles = new HashMap<>();
+            record.facts()
+                    .attempts()
+                    .forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
+            Assignments owners =
+                    new Assignments(record.facts().assignments(), rosterOptions.assigned(index), storedFiles);
+            Intake read = Intake.byRoster(download, index, owners, reader);
+            assignments = owners.decided();
+            return read;
         }
     }
 
-    /** An estimate that assumes that the remaining submissions take as long as those graded so far. */
-    private String remainingTime() {
-        if (completed == total) {
-            return "";
-        }
-        Duration remaining = Duration.ofNanos((System.nanoTime() - startNanos) / newResults * (total - completed));
-        return remaining.toMinutes() < 2
-                ? "  (about " + Math.max(1, remaining.toSeconds()) + " s left)"
-                : "  (about " + remaining.toMinutes() + " min left)";
+    private GradeTable withDownload(Term stored) {
+        Term term = rosterOptions.apply(stored, results.labOrNew(stored, lab), roster);
+        return state.table(term.with(
+                new Registration(term.lab(lab), intake, chosen, grader).result(assignments, changesSettings)));
     }
 
-    private void printSummary(List<String> others, int withOtherSettings) {
+    /** All facts are stored before the first test runs, so an interruption leaves gaps and no outdated grades. */
+    private GradeTable store() {
+        Term stored = results.read(); // another process may have added to it
+        changes = new GradeChanges(results, state.table(stored));
+        GradeTable table = withDownload(stored);
+        LabRecord record = table.term().lab(lab);
+        intake.handIns()
+                .filter(handIn -> handIn.code() != null)
+                .forEach(handIn -> record.store().add(handIn.code().files()));
+        changes.remember(table);
+        table.roster().ifPresent(results::writeRoster);
+        results.write(record);
+        state.updateCopies(table, lab);
+        return table;
+    }
+
+    /** The parts do not depend on which results exist, so all machines agree on them. */
+    private int grade(GradeTable table, Part chosenPart) {
+        Map<String, Choice> choices = table.choices(lab);
+        ClassGrading grading = new ClassGrading(results, table.term().lab(lab), grader, this::printLine);
+        List<Choice> handled = new ArrayList<>();
+        int known = 0;
+        for (Intake.Group group : chosenPart.of(intake.groups())) {
+            handled.add(choices.get(group.names().get(0)));
+            known += grading.add(group.names().stream().map(choices::get).toList()) ? 0 : 1;
+        }
+        List<Choice> others = new ArrayList<>(Sets.difference(choices.keySet(), intake.names()).stream()
+                .map(choices::get)
+                .toList());
+        chosenPart.of(others).stream()
+                .filter(other -> grading.add(List.of(other)))
+                .forEach(handled::add);
+        others.removeIf(other -> changesSettings || other.result().isEmpty());
+        grading.run(jobs == null ? Runtime.getRuntime().availableProcessors() : jobs, this::sandbox);
         printLine("");
-        if (newResults < total) {
-            printLine((total - newResults) + " of " + total + " submissions already had a result.");
+        if (known > 0) {
+            printLine(known + " of " + handled.size() + " submissions already had a result.");
         }
-        submissionsByStatus.forEach(
+        Map<Status, Long> byStatus = handled.stream()
+                .collect(Collectors.groupingBy(
+                        choice -> choice.result().map(SubmissionResult::status).orElse(Status.ERROR),
+                        TreeMap::new,
+                        Collectors.counting()));
+        byStatus.forEach(
                 (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.description())));
+        state.finish(List.of(lab), changes, this::printLine);
+        printSummary(others);
+        return byStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+    }
+
+    private void printSummary(List<Choice> others) {
         if (!others.isEmpty()) {
             printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
-                    + UntrustedText.printable(String.join(", ", others)));
+                    + UntrustedText.printable(
+                            others.stream().map(Choice::submission).collect(Collectors.joining(", "))));
         }
-        if (withOtherSettings > 0) {
-            printLine("Warning: " + withOtherSettings + " of these results used another seed, other options or"
+        long outdated = others.stream()
+                .flatMap(other -> other.result().stream())
+                .filter(result -> result.status() == Status.GRADED
+                        && !chosen.settings(grader.version()).equals(result.settings()))
+                .count();
+        if (outdated > 0) {
+            printLine("Warning: " + outdated + " of these results used another seed, other options or"
                     + " another version of the grader. To grade them again, add --change-settings.");
         }
         printLine("The results are in " + resultsPath + ". To see a table, enter: ./lab class table"

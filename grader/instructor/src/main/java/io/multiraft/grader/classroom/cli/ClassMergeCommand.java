@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.table.GradeChanges;
+import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,20 +27,44 @@ final class ClassMergeCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        ResultMerge merge = ResultMerge.into(
-                options.results(), sources.stream().map(ResultFolder::new).toList());
+        ResultFolder results = options.results();
+        ClassState state = new ClassState(results, this::printNotice);
+        ResultMerge merge = new ResultMerge(results);
+        GradeTable table = sources.isEmpty() ? state.table(results.readGraded()) : merge(merge, results, state);
+        List<String> missing = table.labs().stream()
+                .flatMap(lab -> table.rows().stream()
+                        .filter(row -> row.grades().get(lab).isPending())
+                        .map(row -> lab + ": " + row.name()))
+                .toList();
         merge.conflicts().forEach(each -> printLine("different results, the first one was kept: " + each));
         merge.otherOptions().forEach(each -> printLine("different settings, the first ones were kept: " + each));
-        merge.missing().forEach(each -> printLine("no result: " + each));
+        missing.forEach(each -> printLine("no result: " + each));
         printLine(
-                merge.missing().isEmpty()
+                missing.isEmpty()
                         ? "All submissions have a result."
-                        : "Submissions without a result: " + merge.missing().size()
+                        : "Submissions that are not graded yet: " + missing.size()
                                 + ". To grade them, enter ./lab class grade again.");
-        return merge.missing().isEmpty()
+        return missing.isEmpty()
                         && merge.conflicts().isEmpty()
                         && merge.otherOptions().isEmpty()
                 ? ExitCode.OK
                 : ExitCode.FAILURE;
+    }
+
+    private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
+        Map<ResultFolder, Term> terms =
+                Maps.toMap(sources.stream().map(ResultFolder::new).toList(), ResultFolder::readGraded);
+        GradeChanges changes = results.update(() -> {
+            GradeChanges before = new GradeChanges(results, state.table(results.read()));
+            terms.forEach(merge::add);
+            return before;
+        });
+        return state.finish(
+                terms.values().stream()
+                        .flatMap(term -> term.labs().keySet().stream())
+                        .distinct()
+                        .toList(),
+                changes,
+                this::printLine);
     }
 }

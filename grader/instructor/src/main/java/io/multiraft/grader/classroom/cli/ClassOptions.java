@@ -3,12 +3,10 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +25,8 @@ final class ClassOptions {
     }
 
     /** The names of the tests that students must not see, in this grader and in those that have created results. */
-    Set<String> hiddenTests() {
-        return Sets.union(new TestCatalogue().hiddenNames(), results().hiddenTests());
+    static Set<String> hiddenTests(Term term) {
+        return Sets.union(new TestCatalogue().hiddenNames(), term.hiddenTests());
     }
 
     /**
@@ -38,15 +36,5 @@ final class ClassOptions {
      */
     static List<TestCase> testsOf(String lab) {
         return new TestCatalogue().ofLab(LabDescription.named(lab).name(), "");
-    }
-
-    /** The points of a submission in one line; if it was not graded, also the reason. */
-    static String describe(SubmissionResult result) {
-        String points = result.score() + "/" + result.max();
-        return result.status() == Status.GRADED
-                ? points
-                : points + "  "
-                        + UntrustedText.printable(
-                                result.reason().lines().findFirst().orElse(""));
     }
 }

@@ -1,25 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.ClassGrading;
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.Attempt;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.LabOptions;
+import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.WorkingCopies;
+import io.multiraft.grader.classroom.table.GradeChanges;
+import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.launcher.ExitCode;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.run.Sandbox;
-import io.multiraft.grader.run.TestCase;
-import io.multiraft.grader.text.Names;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** Grades one submission again. */
 @Command(name = "regrade")
@@ -39,27 +47,119 @@ final class ClassRegradeCommand extends Subcommand {
     @Mixin
     private ClassGradingOptions gradingOptions;
 
+    @ParentCommand
+    private ClassCommand parent;
+
+    private ResultFolder results;
+    private GradeTable table;
+
     @Override
     public Integer call() {
-        ResultFolder results = options.results();
-        List<String> labs = results.labs();
-        String chosenLab = lab == null ? labs.get(labs.size() - 1) : lab;
-        List<TestCase> tests = ClassOptions.testsOf(chosenLab);
-        String submission = results.roster()
-                .filter(roster -> results.result(chosenLab, who).isEmpty())
-                .flatMap(roster -> new StudentIndex(roster).named(who).stream().findFirst())
-                .map(Student::key)
-                .orElse(who);
-        Settings earlier = results.result(chosenLab, submission)
-                .map(SubmissionResult::settings)
-                .orElseThrow(() -> new IllegalArgumentException("there is no result of " + submission + " for "
-                        + chosenLab + Names.suggestion(submission, results.submissionNames(chosenLab).stream())));
-        LabOptions chosen = gradingOptions.over(results.options(chosenLab).with(earlier), null);
+        results = options.results();
+        results.readGraded(); // so that a wrong folder is not created
+        ClassState state = new ClassState(results, this::printNotice);
+        table = results.update(() -> state.table(results.read()));
+        LabRecord record = table.term().lab(lab == null ? onlyLab() : lab);
+        List<Choice> team = team(record.name());
+        Choice choice = team.get(0);
+        SortedMap<String, byte[]> code = code(record, team);
+        LabOptions chosen = gradingOptions.over(
+                record.facts()
+                        .options()
+                        .with(Iterables.getLast(choice.attempt().revisions()).settings()),
+                null);
         Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
-        SubmissionResult result =
-                new ClassGrading(LabHome.path(), results, tests, chosen, sandbox).regrade(submission, why);
-        printLine("before  " + ClassOptions.describe(result.earlier().get(0)));
-        printLine("now     " + ClassOptions.describe(result));
-        return result.status() == Status.ERROR ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+        printLine("grading " + record.name() + " of "
+                + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");
+        SubmissionResult result = parent.grader(record.name()).grade(code, chosen, sandbox);
+        printLine("before  " + choice.result().map(SubmissionResult::summary).orElse("not graded yet"));
+        printLine("now     " + result.summary());
+        if (result.status() == Status.ERROR) {
+            return ExitCode.INTERNAL_ERROR;
+        }
+        state.finish(List.of(record.name()), results.update(() -> store(result, code, team, state)), this::printLine);
+        return ExitCode.OK;
+    }
+
+    private GradeChanges store(
+            SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
+        Term term = results.read();
+        GradeChanges changes = new GradeChanges(results, state.table(term));
+        LabRecord record = term.lab(result.lab());
+        Revision revision = Revision.of(record.store().add(code), result.settings(), why);
+        record.store().add(revision, result);
+        results.write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
+        return changes;
+    }
+
+    /** The lab whose code was corrected. Without a correction, it is the last one, as in earlier releases. */
+    private String onlyLab() {
+        List<String> labs =
+                table.labs().stream().filter(each -> choice(each).isPresent()).toList();
+        List<String> corrected = labs.stream()
+                .filter(each -> !corrected(each, team(each)).isEmpty())
+                .toList();
+        if (corrected.size() > 1) {
+            throw new IllegalArgumentException("the code of " + who
+                    + " was corrected in several labs; choose one with --lab " + String.join(" or --lab ", corrected));
+        } else if (corrected.isEmpty() && labs.size() > 1) {
+            printNotice(
+                    "no code of " + who + " was corrected, so the last lab is graded; choose another one with --lab");
+        }
+        return Iterables.getLast(
+                corrected.isEmpty() ? labs : corrected, table.term().labs().lastKey());
+    }
+
+    private Optional<Choice> choice(String each) {
+        return table.named(who, each).stream()
+                .flatMap(row -> Stream.ofNullable(row.choices().get(each)))
+                .findFirst();
+    }
+
+    /** The named student, and then the others who have handed in the same code as a team. */
+    private List<Choice> team(String each) {
+        Choice own = choice(each)
+                .orElseThrow(() -> new IllegalArgumentException("there is no result of " + who + " for " + each
+                        + (table.named(who, each).isEmpty() ? table.suggestion(who) : "")));
+        String team = own.arrival().team();
+        return Stream.concat(
+                        Stream.of(own),
+                        table.choices(each).values().stream()
+                                .filter(other -> team != null
+                                        && team.equals(other.arrival().team())
+                                        && Objects.equals(
+                                                own.attempt().code(),
+                                                other.attempt().code())))
+                .distinct()
+                .toList();
+    }
+
+    private List<Choice> corrected(String each, List<Choice> team) {
+        return team.stream()
+                .filter(member ->
+                        results.copies(each).correction(member.submission()).isPresent())
+                .toList();
+    }
+
+    private SortedMap<String, byte[]> code(LabRecord record, List<Choice> team) {
+        Attempt attempt = team.get(0).attempt();
+        WorkingCopies copies = results.copies(record.name());
+        Optional<Choice> corrected = corrected(record.name(), team).stream().findFirst();
+        if (attempt.code() == null) {
+            throw new IllegalArgumentException("no code of " + record.name() + " was found in the submission of " + who
+                    + (attempt.rejection() == null
+                            ? ""
+                            : " (" + attempt.rejection().reason() + ")")
+                    + "; replace it, and enter ./lab class grade again");
+        } else if (corrected.isPresent() && !copies.isCurrent(corrected.get())) {
+            throw new IllegalArgumentException(
+                    "by your rules, " + attempt.arrival().file() + " counts now, but "
+                            + copies.sources(corrected.get().submission())
+                            + " has another attempt; enter ./lab class grade again, and then correct the code");
+        }
+        return corrected
+                .flatMap(member -> copies.correction(member.submission()))
+                .orElseGet(() -> record.store()
+                        .code(Iterables.getLast(attempt.revisions()).code()));
     }
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.similarity.SimilarPair;
 import io.multiraft.grader.classroom.similarity.SimilarityReport;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -33,13 +36,11 @@ final class ClassSimilarCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        ClassOptions.testsOf(lab); // rejects an unknown lab
-        ResultFolder results = options.results();
-        if (!results.labs().contains(lab)) {
-            throw new IllegalArgumentException("there are no results for " + lab + " in the folder " + results.root());
-        }
-        SimilarityReport report = SimilarityReport.of(results, lab, LabHome.path(), top);
-        Map<String, Student> students = results.roster().map(Roster::byKey).orElse(Map.of());
+        Term term = options.results().readGraded();
+        LabRecord record = term.lab(LabDescription.named(lab).name());
+        GradeTable table = new ClassState(options.results(), this::printNotice).table(term);
+        SimilarityReport report = SimilarityReport.of(record, table.choices(lab), LabHome.path(), top);
+        Map<String, Student> students = term.rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         report.pairs().forEach(pair -> print(pair, students));
         printLine(String.format(
                 Locale.ROOT,

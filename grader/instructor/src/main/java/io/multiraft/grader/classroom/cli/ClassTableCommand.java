@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.Gradebook;
+import io.multiraft.grader.classroom.table.GradebookRequest;
 import io.multiraft.grader.classroom.table.HtmlTable;
 import io.multiraft.grader.classroom.table.TextTable;
+import io.multiraft.grader.classroom.table.XlsxTable;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
@@ -12,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,6 +40,18 @@ final class ClassTableCommand extends Subcommand {
     @Option(names = "--gradebook", paramLabel = "FILE")
     private Path gradebook;
 
+    @Option(names = "--lab", paramLabel = "LAB")
+    private String lab;
+
+    @Option(names = "--column", paramLabel = "TITLE")
+    private String column;
+
+    @Option(names = "--out-of", paramLabel = "POINTS")
+    private Double outOf;
+
+    @Option(names = "--roster", paramLabel = "FILE")
+    private Path roster;
+
     @Option(names = "--xlsx", paramLabel = "FILE")
     private Path xlsx;
 
@@ -44,7 +62,10 @@ final class ClassTableCommand extends Subcommand {
         if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
             throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
         } else if (gradebook != null) {
-            FileAccess.write(gradebook, Gradebook.csv(table, notes::add));
+            FileAccess.write(gradebook, Gradebook.csv(table, request(table.term()), notes::add));
+        } else if (lab != null || column != null || outOf != null || roster != null) {
+            throw new IllegalArgumentException(
+                    "--lab, --column, --out-of and --roster describe the file for the platform; add --gradebook FILE");
         }
         TextTable.lines(table).forEach(this::printLine);
         out().flush();
@@ -56,8 +77,18 @@ final class ClassTableCommand extends Subcommand {
             FileAccess.write(html, HtmlTable.page(table));
         }
         if (xlsx != null) {
-            FileAccess.write(xlsx.toAbsolutePath(), Gradebook.xlsx(table));
+            FileAccess.write(xlsx.toAbsolutePath(), XlsxTable.of(table));
         }
         return ExitCode.OK;
+    }
+
+    private GradebookRequest request(Term term) {
+        Roster export = null;
+        if (roster != null && term.roster().isPresent()) {
+            export = term.recognised(
+                    RosterReader.read(roster, term.roster().get().namedColumns(), this::printNotice),
+                    Objects.requireNonNullElse(lab, term.labs().lastKey()));
+        }
+        return new GradebookRequest(lab, column, outOf, export);
     }
 }

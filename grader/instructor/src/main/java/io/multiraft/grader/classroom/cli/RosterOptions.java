@@ -1,26 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.LabFacts;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.HandIn;
 import io.multiraft.grader.publish.Quantity;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Who is in the class, and whose a file is. The results folder remembers these options. */
 final class RosterOptions {
     @Option(names = "--roster", paramLabel = "FILE")
     private Path file;
+
+    @Option(names = "--roster-column", paramLabel = "KIND=TITLE")
+    private List<String> columns = List.of();
 
     @Option(names = "--teams", paramLabel = "COLUMN")
     private String teams;
@@ -29,24 +37,93 @@ final class RosterOptions {
     private List<String> assignments = List.of();
 
     /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
-    Optional<Roster> roster(ResultFolder results, Consumer<String> out) {
-        Optional<Roster> stored = results.roster();
-        Optional<Roster> roster = file == null
-                ? stored
-                : Optional.of(RosterReader.read(file, out))
-                        .map(read -> stored.map(read::replacing).orElse(read));
-        if (roster.isEmpty() && (teams != null || !assignments.isEmpty())) {
-            throw new IllegalArgumentException("--teams and --assign need --roster");
+    Optional<Roster> roster(Term term, String lab, Consumer<String> out) {
+        Optional<Roster> roster = file == null ? term.rosterOf(lab) : Optional.of(read(term, lab, out));
+        if ((roster.isEmpty() && (teams != null || !assignments.isEmpty())) || (file == null && !columns.isEmpty())) {
+            throw new IllegalArgumentException("--teams, --assign and --roster-column need --roster");
         }
-        roster = roster.map(each -> teams == null ? each : each.withTeams(teams));
-        roster.ifPresent(each -> out.accept(describe(each)));
-        if (stored.isPresent()) {
-            Set<String> keys = roster.orElseThrow().byKey().keySet();
-            stored.get().students().stream()
-                    .filter(student -> !keys.contains(student.key()))
-                    .forEach(student -> out.accept("  no longer in the roster: " + student));
-        }
+        roster = roster.map(each -> teams == null ? keepingTeams(each, term, lab, out) : each.withTeams(teams));
+        roster.ifPresent(each -> {
+            out.accept(describe(each));
+            term.roster()
+                    .ifPresent(stored -> stored.without(
+                                    today(term, lab, each).byKey().keySet())
+                            .students()
+                            .forEach(student -> out.accept("  no longer in the roster: " + student)));
+        });
         return roster;
+    }
+
+    private Roster read(Term term, String lab, Consumer<String> out) {
+        Map<String, String> named =
+                new TreeMap<>(term.rosterOf(lab).map(Roster::namedColumns).orElse(Map.of()));
+        List<String> titles = new ArrayList<>();
+        for (String column : columns) {
+            int separator = column.indexOf('=');
+            titles.add(column.substring(separator + 1).strip());
+            named.put(Iterables.getLast(titles), column.substring(0, Math.max(0, separator)));
+        }
+        Roster roster = RosterReader.read(file, named, out);
+        titles.removeAll(roster.header());
+        if (!titles.isEmpty()) {
+            throw new IllegalArgumentException("--roster-column: " + file + " has no column " + titles.get(0)
+                    + "; choose one of: " + String.join(", ", roster.header()));
+        }
+        return term.recognised(roster, lab);
+    }
+
+    /** A lab keeps its teams if a new list has none, or if its teams are those of a later lab. */
+    private static Roster keepingTeams(Roster roster, Term term, String lab, Consumer<String> out) {
+        if (!term.labs().containsKey(lab) || term.roster().isEmpty()) {
+            return roster;
+        }
+        Roster kept = roster.withTeamsOf(term.rosterOf(lab).orElseThrow());
+        boolean areOfLaterLab = term.lab(lab).roster().isPresent()
+                && laterLabs(term, lab)
+                        .anyMatch(later -> later.roster().teamsByKey().equals(roster.teamsByKey()));
+        if (kept.teamsByKey().equals(roster.teamsByKey())
+                || !(roster.teamColumn().isEmpty() || areOfLaterLab)) {
+            return roster;
+        }
+        out.accept(lab + " keeps its teams; to replace them by those of this roster, add --teams "
+                + (roster.teamColumn().isEmpty() ? "none" : '"' + roster.teamColumn() + '"'));
+        return kept;
+    }
+
+    private static Stream<LabFacts> laterLabs(Term term, String lab) {
+        return term.labs().values().stream()
+                .filter(other -> other.name().compareTo(lab) > 0)
+                .map(LabRecord::facts)
+                .filter(LabFacts::ownsRoster);
+    }
+
+    /** The list of an earlier lab can add students to the class, but it takes nobody out and brings nobody back. */
+    private Roster today(Term term, String lab, Roster roster) {
+        if (term.roster().isEmpty()
+                || ((file != null || teams != null)
+                        && laterLabs(term, lab).findAny().isEmpty())) {
+            return file == null ? term.roster().orElseThrow().withTeamsOf(roster) : roster;
+        }
+        return term.roster()
+                .get()
+                .including(
+                        roster.without(term.rosterOf(lab).orElseThrow().byKey().keySet()));
+    }
+
+    /** {@code term}, in which {@code lab} has {@code roster}. */
+    Term apply(Term term, LabRecord lab, Optional<Roster> roster) {
+        return roster.map(each -> {
+                    Roster today = today(term, lab.name(), each);
+                    Set<String> uploaders = lab.facts().attempts().stream()
+                            .flatMap(attempt -> attempt.origin().owners().stream())
+                            .collect(Collectors.toSet());
+                    Roster own = each.withFormerMembers(lab.roster().orElse(each), uploaders)
+                            .including(today);
+                    return new Term(Optional.of(today), term.labs())
+                            .with(lab.with(lab.facts()
+                                    .with(own, file != null || lab.facts().ownsRoster())));
+                })
+                .orElseGet(() -> term.with(lab));
     }
 
     private static String describe(Roster roster) {
@@ -62,19 +139,22 @@ final class RosterOptions {
      * A column "Group" may also list small tutorials. If most groups have a file for each member, with different code,
      * the instructor has to decide.
      */
-    void requireRealTeams(Roster roster, Intake intake, ResultFolder results) {
+    void requireRealTeams(Roster roster, Intake intake, Optional<Roster> earlier) {
         boolean isGuess = teams == null
                 && !roster.teamColumn().matches("(?i)|.*(team|小组|队).*")
-                && results.roster()
-                        .filter(stored -> stored.teamColumn().equals(roster.teamColumn()))
+                && earlier.filter(stored -> stored.teamColumn().equals(roster.teamColumn()))
                         .isEmpty();
-        List<HandIn> groups = intake.handIns().stream()
-                .filter(handIn -> handIn.names().size() > 1)
+        List<Intake.Group> groups = intake.groups().stream()
+                .filter(group -> group.names().size() > 1)
                 .toList();
         long workingAlone = groups.stream()
-                .filter(group -> group.isRepeated()
-                        && intake.uploads().get(group.names().get(0)).size()
-                                >= group.names().size() - 1)
+                .filter(group -> group.uploads().size() >= group.names().size() - 1)
+                .filter(group -> group.attempts().stream()
+                                .flatMap(attempt -> Stream.ofNullable(attempt.code()))
+                                .map(code -> code.hash())
+                                .distinct()
+                                .count()
+                        > 1)
                 .count();
         if (isGuess && workingAlone > 0 && 2 * workingAlone >= groups.size()) {
             throw new IllegalArgumentException("students with the same " + roster.teamColumn()

@@ -13,10 +13,17 @@ final class RulesOptions {
     @Option(names = "--rules", paramLabel = "FILE")
     private Path file;
 
+    /** The chosen rules, or else those in {@code results}. */
+    GradingRules rules(ResultFolder results) {
+        return file == null ? stored(results) : GradingRules.read(file);
+    }
+
+    static GradingRules stored(ResultFolder results) {
+        return Files.exists(results.rulesFile()) ? GradingRules.read(results.rulesFile()) : GradingRules.NONE;
+    }
+
     /** The grades of the class in {@code results}. */
     GradeTable table(ResultFolder results) {
-        Path chosen = file == null ? results.rulesFile() : file;
-        return GradeTable.of(
-                results, file != null || Files.exists(chosen) ? GradingRules.read(chosen) : GradingRules.NONE);
+        return GradeTable.of(results.readGraded(), rules(results));
     }
 }

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.Arrival;
-import io.multiraft.grader.classroom.submission.HandIn;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.StudentCode;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,20 +27,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * Decides which of the uploads of a student or team are graded. For each lab, the newest upload with its package
- * counts. Java files that were uploaded one by one form one attempt.
+ * Turns the uploads of a student or team in one download into attempts. Java files that were uploaded one by one form
+ * one attempt. An attempt that lacks a package takes it from the attempts before it.
  */
 final class Attempts {
-    /** Files that were copied or unpacked together differ by less than this. */
-    private static final long MIN_AGE_DIFFERENCE_MILLIS = 60_000;
-
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    /** Either {@code code} or {@code failure} is null. */
-    private record Attempt(List<Upload> uploads, StudentCode code, Throwable failure) {
+    /** Uploads that were handed in together. */
+    private record Batch(List<Upload> uploads, UploadReader.Content content) {
         Upload last() {
             return uploads.get(uploads.size() - 1);
         }
@@ -47,47 +47,50 @@ final class Attempts {
                     last().name() + (uploads.size() == 1 ? "" : " and " + (uploads.size() - 1) + " more files"));
         }
 
-        boolean has(String lab) {
-            return code != null && code.has(lab);
+        StudentCode code() {
+            return content.code();
         }
 
-        boolean isUnreadable() {
-            return failure != null
-                    && !(failure instanceof RejectedSubmissionException rejected
-                            && rejected.reason() != RejectedSubmissionException.Reason.UNREADABLE);
+        boolean has(String lab) {
+            return code() != null && code().has(lab);
         }
     }
 
+    private final UploadReader reader;
+    private final Optional<StudentIndex> index;
     private final String lab;
-    private final Path home;
-    private final List<Upload> uploads;
-    private final List<Attempt> attempts = new ArrayList<>();
-    private final boolean isOrderKnown;
 
-    /** Reads {@code uploads}, of which there is at least one. */
-    Attempts(List<Upload> uploads, String lab, Path home) {
-        this.lab = lab;
-        this.home = home;
-        this.uploads = uploads;
+    /** Without an {@code index}, the label of an upload has the name of its submission. */
+    Attempts(UploadReader reader, Optional<StudentIndex> index) {
+        this.reader = reader;
+        this.index = index;
+        this.lab = reader.lab();
+    }
+
+    /** The attempts in {@code uploads}, the oldest first. There is at least one of each. */
+    List<HandIn> in(List<Upload> uploads) {
         List<Upload> code = uploads.stream().filter(Upload::mayContainCode).toList();
-        isOrderKnown = code.stream().allMatch(upload -> upload.label().sequence() != null)
-                || code.stream().allMatch(upload -> upload.label().time() != null);
-        List<Upload> group = new ArrayList<>();
-        for (Upload upload : code.stream().sorted(oldestFirst(code)).toList()) {
-            if (!group.isEmpty() && !areOneAttempt(group.get(0), upload)) {
-                attempts.add(read(group));
-                group = new ArrayList<>();
+        List<List<Upload>> groups = new ArrayList<>();
+        for (Upload upload : code.isEmpty()
+                ? List.of(Iterables.getLast(uploads))
+                : code.stream().sorted(oldestFirst(code)).toList()) {
+            if (groups.isEmpty() || !areOneAttempt(Iterables.getLast(groups).get(0), upload)) {
+                groups.add(new ArrayList<>());
             }
-            group.add(upload);
+            Iterables.getLast(groups).add(upload);
         }
-        if (!group.isEmpty()) {
-            attempts.add(read(group));
-        }
+        List<Batch> batches = groups.stream()
+                .map(group -> new Batch(group, reader.read(group)))
+                .toList();
+        return IntStream.rangeClosed(1, batches.size())
+                .mapToObj(count -> lastOf(batches.subList(0, count)))
+                .toList();
     }
 
     private static boolean areOneAttempt(Upload first, Upload next) {
         return first.isJavaFile()
                 && next.isJavaFile()
+                && first.label().isLate() == next.label().isLate()
                 && Objects.equals(first.label().time(), next.label().time());
     }
 
@@ -103,166 +106,123 @@ final class Attempts {
             return Comparator.comparing((Upload upload) -> upload.label().sequence())
                     .thenComparing(byName);
         }
-        Function<Upload, Long> modified = upload -> upload.path().toFile().lastModified();
+        Function<Upload, Long> modified = Maps.toMap(
+                all, upload -> upload.modifiedMillis().orElseGet(upload.path().toFile()::lastModified))::get;
         var times = all.stream().mapToLong(modified::apply).summaryStatistics();
-        return times.getMax() - times.getMin() < MIN_AGE_DIFFERENCE_MILLIS
+        return times.getMax() - times.getMin() < Origin.MIN_AGE_DIFFERENCE_MILLIS
                 ? byName
                 : Comparator.comparing(modified).thenComparing(byName);
     }
 
-    private Attempt read(List<Upload> group) {
-        try {
-            return new Attempt(
-                    group,
-                    group.get(0).isJavaFile()
-                            ? StudentCode.inLooseFiles(
-                                    group.stream().map(Upload::path).toList(), lab, home)
-                            : StudentCode.in(group.get(0).path(), lab, home),
-                    null);
-        } catch (RejectedSubmissionException | UncheckedIOException | OutOfMemoryError e) {
-            return new Attempt(group, null, e);
-        }
-    }
-
-    /**
-     * What is graded for the students {@code names}.
-     *
-     * @param team the name of their team; null if they have none
-     */
-    HandIn handIn(List<String> names, String team) {
-        List<Attempt> withLab =
-                attempts.stream().filter(attempt -> attempt.has(lab)).toList();
-        Optional<Attempt> failed = attempts.stream()
-                .filter(attempt ->
-                        attempt.failure() != null && !(attempt.failure() instanceof RejectedSubmissionException))
-                .findFirst();
-        if (withLab.isEmpty() || failed.isPresent()) {
-            return withoutCode(names, team, failed);
-        }
-        Set<Attempt> used = new HashSet<>();
+    private HandIn lastOf(List<Batch> batches) {
+        Batch last = Iterables.getLast(batches);
+        Set<Batch> used = new HashSet<>();
         SortedMap<String, byte[]> files = new TreeMap<>();
-        StudentCode.labsUpTo(lab).forEach(each -> addPackage(each, files, used));
-        List<Attempt> graded = attempts.stream().filter(used::contains).toList();
+        StudentCode.labsUpTo(lab).forEach(each -> addPackage(each, batches, files, used));
+        if (!used.contains(last) || used.stream().noneMatch(batch -> batch.has(lab))) {
+            Throwable failure =
+                    last.code() == null ? last.content().failure() : RejectedSubmissionException.without(lab);
+            return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure);
+        }
+        List<Batch> parts = batches.stream().filter(used::contains).toList();
         StudentCode code = new StudentCode(
                 files,
-                graded.stream()
-                        .flatMap(attempt -> attempt.code().changedGivenCode().stream())
+                parts.stream()
+                        .flatMap(part -> part.code().changedGivenCode().stream())
                         .distinct()
                         .toList(),
-                graded.stream()
-                        .flatMap(attempt -> attempt.code().remarks().stream())
+                parts.stream()
+                        .flatMap(part -> remarks(part).stream())
+                        .distinct()
                         .toList());
-        // handing in the same code again does not make it late
-        Attempt newest = graded.get(graded.size() - 1);
-        Label first = withLab.stream()
-                .filter(attempt -> attempt.code().hash().equals(code.hash()))
-                .findFirst()
-                .orElse(newest)
-                .last()
-                .label();
-        // a platform may give each member of a team a copy
-        boolean isRepeated = team == null
-                ? withLab.size() > 1
-                : withLab.stream()
-                                .map(attempt -> attempt.code().hash())
-                                .distinct()
-                                .count()
-                        > 1;
-        String name = graded.stream().map(Attempt::name).collect(Collectors.joining(" with "));
-        Arrival arrival = Arrival.of(name, first.time(), first.isLate(), team, remarks(graded, name, isRepeated));
-        return HandIn.of(
-                names, arrival, code, lab, isRepeated || graded.stream().anyMatch(Attempts::hasUnusedFiles));
+        List<Text> remarks = new ArrayList<>(code.remarks());
+        code.missingEarlierLab(lab).ifPresent(remarks::add);
+        if (isSkeleton(files)) {
+            remarks.add(Text.of("feedback.only-skeleton"));
+        }
+        return new HandIn(origin(parts), arrival(parts, remarks), code, null);
     }
 
     /** Single files that are not a whole package replace their namesakes in the attempt before. */
-    private void addPackage(String packageLab, Map<String, byte[]> files, Set<Attempt> used) {
-        for (Attempt attempt : Lists.reverse(attempts)) {
-            if (attempt.has(packageLab)) {
+    private void addPackage(String packageLab, List<Batch> batches, Map<String, byte[]> files, Set<Batch> used) {
+        for (Batch batch : Lists.reverse(batches)) {
+            if (batch.has(packageLab)) {
                 int before = files.size();
-                attempt.code().filesOf(packageLab).forEach(files::putIfAbsent);
+                batch.code().filesOf(packageLab).forEach(files::putIfAbsent);
                 if (files.size() > before) {
-                    used.add(attempt);
+                    used.add(batch);
                 }
-                if (!attempt.last().isJavaFile() || skeletonFiles(packageLab).allMatch(files::containsKey)) {
+                if (!batch.last().isJavaFile()
+                        || files.keySet()
+                                .containsAll(reader.skeleton(packageLab).keySet())) {
                     return;
                 }
             }
         }
     }
 
-    private Stream<String> skeletonFiles(String packageLab) {
-        return FileAccess.filesIn(home.resolve(StudentCode.folderOf(packageLab))).stream()
-                .map(file -> FileAccess.relativePath(home, file))
-                .filter(name -> name.endsWith(".java") && !name.endsWith("package-info.java"));
+    private boolean isSkeleton(Map<String, byte[]> files) {
+        Map<String, byte[]> skeleton = reader.skeleton(lab);
+        return !skeleton.isEmpty()
+                && skeleton.entrySet().stream()
+                        .allMatch(file -> Arrays.equals(file.getValue(), files.get(file.getKey())));
     }
 
-    private static boolean hasUnusedFiles(Attempt attempt) {
-        return attempt.last().isJavaFile()
-                && attempt.uploads().size() > attempt.code().files().size();
-    }
-
-    private List<Text> remarks(List<Attempt> graded, String name, boolean isRepeated) {
+    private List<Text> remarks(Batch batch) {
         List<Text> remarks = new ArrayList<>();
-        if (isRepeated) {
-            List<Attempt> withLab =
-                    attempts.stream().filter(attempt -> attempt.has(lab)).toList();
-            List<String> others = withLab.stream()
-                    .filter(attempt -> !graded.contains(attempt))
-                    .map(Attempt::name)
-                    .toList();
-            boolean isGuess = !isOrderKnown
-                    || withLab.stream()
-                                    .map(attempt -> attempt.last().label())
-                                    .distinct()
-                                    .count()
-                            < withLab.size();
-            Text times = withLab.size() == 2 ? Text.of("feedback.twice") : Text.of("feedback.times", withLab.size());
-            Text choice = others.isEmpty()
-                    ? Text.of("feedback.attempt-graded", times, name)
-                    : Text.of("feedback.attempt-preferred", times, name, Text.join("text.join.or", others));
-            remarks.add(isGuess ? Text.of("feedback.order-unknown", choice) : choice);
+        Upload last = batch.last();
+        if (last.isJavaFile() && batch.uploads().size() > batch.code().files().size()) {
+            remarks.add(Text.of(
+                    "feedback.some-files-graded",
+                    batch.code().files().size(),
+                    batch.uploads().size()));
         }
-        graded.stream()
-                .filter(Attempts::hasUnusedFiles)
-                .forEach(attempt -> remarks.add(Text.of(
-                        "feedback.some-files-graded",
-                        attempt.code().files().size(),
-                        attempt.uploads().size())));
-        attempts.stream()
-                .filter(Attempt::isUnreadable)
-                .forEach(attempt -> remarks.add(Text.of(
-                        "feedback.attempt-not-graded",
-                        attempt.name(),
-                        attempt.failure() instanceof RejectedSubmissionException rejected
-                                ? rejected.text()
-                                : attempt.failure().getMessage())));
-        Attempt newest = attempts.get(attempts.size() - 1);
-        if (!newest.has(lab)
-                && !newest.isUnreadable()
-                && !graded.contains(newest)
-                && !newest.last().name().contains("_assignsubmission_onlinetext")) {
-            remarks.add(Text.of("feedback.attempt-without-code", newest.name(), lab));
+        if (!last.match().isCertain()) {
+            remarks.add(Text.of("feedback.owner-uncertain", batch.name()));
         }
-        graded.stream()
-                .filter(attempt -> !attempt.last().match().isCertain())
-                .forEach(attempt -> remarks.add(Text.of("feedback.owner-uncertain", attempt.name())));
+        List<Student> owners = last.match().students();
+        if (owners.size() == 1
+                && !last.isAssigned()
+                && last.label().namesGroupOf(owners.get(0))
+                && index.orElseThrow().teamOf(owners.get(0)).isEmpty()) {
+            remarks.add(Text.of("feedback.group-without-team", batch.name()));
+        }
+        remarks.addAll(batch.code().remarks());
         return remarks;
     }
 
-    private HandIn withoutCode(List<String> names, String team, Optional<Attempt> failed) {
-        Optional<Attempt> chosen = failed.or(
-                        () -> attempts.stream().filter(Attempt::isUnreadable).reduce((a, b) -> b))
-                .or(() -> attempts.stream().reduce((a, b) -> b));
-        Upload last = chosen.map(Attempt::last).orElse(uploads.get(uploads.size() - 1));
-        Throwable failure = chosen.map(attempt ->
-                        attempt.failure() != null ? attempt.failure() : RejectedSubmissionException.without(lab))
-                .orElseGet(RejectedSubmissionException::empty);
-        Arrival arrival = Arrival.of(
-                UntrustedText.printable(last.name()),
-                last.label().time(),
-                last.label().isLate(),
-                team,
-                List.of());
-        return new HandIn(names, arrival, null, failure, false);
+    private Arrival arrival(List<Batch> parts, List<Text> remarks) {
+        Upload last = Iterables.getLast(parts).last();
+        // without a roster, the exact name leads to the same submission next time
+        String name =
+                index.isEmpty() ? last.name() : parts.stream().map(Batch::name).collect(Collectors.joining(" with "));
+        return Arrival.of(name, last.label().time(), last.label().isLate(), null, remarks);
+    }
+
+    private Origin origin(List<Batch> parts) {
+        Map<String, String> files = new LinkedHashMap<>();
+        parts.forEach(part -> part.uploads().forEach(upload -> files.put(upload.name(), reader.fingerprint(upload))));
+        Upload last = Iterables.getLast(parts).last();
+        Long modified = last.isAssigned() ? null : last.modifiedMillis().orElse(null);
+        if (index.isEmpty()) {
+            return new Origin(
+                    reader.download(),
+                    files,
+                    Ownership.NAME,
+                    List.of(last.label().who()),
+                    null,
+                    modified);
+        }
+        List<Student> owners = last.match().students();
+        return new Origin(
+                reader.download(),
+                files,
+                last.isAssigned() ? Ownership.INSTRUCTOR : Ownership.ROSTER,
+                owners.stream().map(Student::key).toList(),
+                index.get()
+                        .teamIn(last.label().who())
+                        .filter(team -> index.get().named(team).equals(owners))
+                        .orElse(null),
+                modified);
     }
 }

@@ -31,6 +31,11 @@ public final class Download implements AutoCloseable {
         root = isArchive ? unpack(path) : path;
     }
 
+    /** The name of the folder or archive in {@link Origin#download}, for messages. */
+    public static String shortName(String download) {
+        return download.substring(download.lastIndexOf('/') + 1);
+    }
+
     /** The folder with the files. */
     Path root() {
         return root;

@@ -4,7 +4,6 @@ package io.multiraft.grader.classroom.download;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.HandIn;
 import io.multiraft.grader.classroom.submission.Submission;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,34 +11,49 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a download contains. Each of its files is part of a {@link HandIn}, or is one of the {@code strays}.
+ * What a download contains. Each of its files belongs to a {@link Group}, or is one of the {@code strays}.
  *
+ * @param download as in {@link Origin#download}
  * @param missing the students of the roster without a file
- * @param uploads the files and folders of each submission, by its name
  */
-public record Intake(
-        List<HandIn> handIns, List<Student> missing, List<Stray> strays, Map<String, List<String>> uploads) {
+public record Intake(String download, List<Group> groups, List<Student> missing, List<Stray> strays) {
     /** The owner of a file that the instructor wants to be left out. */
     public static final String NOBODY = "nobody";
+
+    /**
+     * What a student or a team has handed in.
+     *
+     * @param names the keys of the students, or the name of the submission
+     * @param attempts the oldest first
+     */
+    public record Group(List<String> names, List<String> uploads, List<HandIn> attempts) {}
 
     /**
      * A file or folder that is not graded, because it has no owner.
      *
      * @param needsAttention whether it may be somebody's code
      */
-    public record Stray(String name, String reason, boolean needsAttention) {}
+    public record Stray(String name, String fingerprint, String reason, boolean needsAttention) {
+        static final String LEFT_OUT = "left out with --assign";
+
+        /** Whether the instructor has decided this. */
+        public boolean isLeftOut() {
+            return reason.equals(LEFT_OUT);
+        }
+    }
 
     /**
      * Reads a download without a roster: each folder and each archive is a submission.
      *
      * @param earlierFiles the file of each earlier submission, by its name
      */
-    public static Intake byFileNames(Download download, Map<String, String> earlierFiles, String lab, Path home) {
+    public static Intake byFileNames(Download download, Map<String, String> earlierFiles, UploadReader reader) {
         Path folder = download.withoutWrapper();
         List<Submission> submissions = Submission.in(folder, earlierFiles);
         Set<Path> paths = submissions.stream().map(Submission::path).collect(Collectors.toSet());
@@ -47,57 +61,56 @@ public record Intake(
                 .filter(path -> !paths.contains(path))
                 .map(path -> path.getFileName().toString())
                 .map(name -> new Stray(
-                        name, "it is no folder or archive; single files need --roster", name.endsWith(".java")))
+                        name, "", "it is no folder or archive; single files need --roster", name.endsWith(".java")))
                 .toList();
-        return new Intake(
-                submissions.parallelStream()
-                        .map(submission -> HandIn.of(submission, lab, home))
-                        .toList(),
-                List.of(),
-                strays,
-                submissions.stream().collect(Collectors.toMap(Submission::name, each -> List.of(each.fileName()))));
+        Attempts attempts = new Attempts(reader, Optional.empty());
+        List<Group> groups = submissions.parallelStream()
+                .map(each -> {
+                    Label label = new Label(Label.Platform.OTHER, each.name(), "", null, false, null);
+                    Upload upload = new Upload(each.path(), each.fileName(), label, Match.NOBODY);
+                    return new Group(List.of(each.name()), List.of(each.fileName()), attempts.in(List.of(upload)));
+                })
+                .toList();
+        return new Intake(reader.download(), groups, List.of(), strays);
     }
 
-    /**
-     * Reads a download, and assigns its files to the students of a roster.
-     *
-     * @param assigned the owners that the instructor has named, or {@link #NOBODY}, by the path or name of a file
-     */
-    public static Intake byRoster(
-            Download download, StudentIndex index, Map<String, String> assigned, String lab, Path home) {
+    /** Reads a download, and assigns its files to the students of a roster. */
+    public static Intake byRoster(Download download, StudentIndex index, Assignments assignments, UploadReader reader) {
         Submission.requireNoSingleRepository(download.root());
+        List<Upload> uploads = new Uploads(download, index, assignments, reader).all();
+        List<Stray> strays = assignments.leaveOutStoredFiles(reader.download());
+        assignments.requireOneFileEach(reader.download());
         Map<Student, List<Upload>> byStudent = new HashMap<>();
-        List<Stray> strays = new ArrayList<>();
-        for (Upload upload : new Uploads(download, index, assigned).all()) {
-            owners(upload, index)
+        for (Upload upload : uploads) {
+            upload.match().students().stream()
+                    .flatMap(student -> index.teamWith(student).stream())
+                    .distinct()
                     .forEach(student -> byStudent
                             .computeIfAbsent(student, any -> new ArrayList<>())
                             .add(upload));
-            if (!upload.match().hasOwner()) {
-                strays.add(stray(upload, index, assigned));
-            }
         }
-        List<Student> missing = new ArrayList<>();
-        Map<List<Upload>, List<Student>> teams = new LinkedHashMap<>();
-        Map<String, List<String>> uploads = new HashMap<>();
-        for (Student student : index.roster().students()) {
-            if (byStudent.containsKey(student)) {
-                teams.computeIfAbsent(byStudent.get(student), any -> new ArrayList<>())
-                        .add(student);
-                uploads.put(
-                        student.key(),
-                        byStudent.get(student).stream().map(Upload::name).toList());
-            } else {
-                missing.add(student);
-            }
-        }
-        List<HandIn> handIns = List.copyOf(teams.entrySet()).parallelStream()
-                .map(team -> new Attempts(team.getKey(), lab, home)
-                        .handIn(
-                                team.getValue().stream().map(Student::key).toList(),
-                                teamName(team.getValue().get(0), team.getKey(), index)))
+        Map<Boolean, List<Student>> students =
+                index.roster().students().stream().collect(Collectors.partitioningBy(byStudent::containsKey));
+        Map<List<Upload>, List<String>> teams = new LinkedHashMap<>();
+        students.get(true)
+                .forEach(student -> teams.computeIfAbsent(byStudent.get(student), any -> new ArrayList<>())
+                        .add(student.key()));
+        Attempts attempts = new Attempts(reader, Optional.of(index));
+        List<Group> groups = List.copyOf(teams.entrySet()).parallelStream()
+                .map(team -> new Group(
+                        team.getValue(),
+                        team.getKey().stream().map(Upload::name).toList(),
+                        attempts.in(team.getKey())))
                 .toList();
-        return new Intake(handIns, missing, strays, uploads);
+        uploads.stream()
+                .filter(upload -> !upload.match().hasOwner())
+                .map(upload -> new Stray(
+                        upload.name(),
+                        reader.fingerprint(upload),
+                        whyStray(upload, index),
+                        upload.mayContainCode() && !upload.isAssigned()))
+                .forEach(strays::add);
+        return new Intake(reader.download(), groups, students.get(false), strays);
     }
 
     /** The students whose file certainly has this name, without their teams. */
@@ -106,61 +119,30 @@ public record Intake(
         return match.isCertain() ? match.students() : List.of();
     }
 
-    private static List<Student> owners(Upload upload, StudentIndex index) {
-        return upload.match().students().stream()
-                .flatMap(student -> index.teamWith(student).stream())
-                .distinct()
-                .toList();
-    }
-
-    /** The team in the roster, or else all who are named on the uploads; null if there is only {@code student}. */
-    private static String teamName(Student student, List<Upload> uploads, StudentIndex index) {
-        List<Student> all = uploads.stream()
-                .flatMap(upload -> owners(upload, index).stream())
-                .distinct()
-                .toList();
-        if (all.size() == 1) {
-            return null;
-        }
-        return all.size() == index.teamWith(student).size()
-                ? index.roster().teamOf(student).orElseThrow()
-                : all.stream().map(Student::key).sorted().collect(Collectors.joining(" + "));
-    }
-
-    private static Stray stray(Upload upload, StudentIndex index, Map<String, String> assigned) {
+    private static String whyStray(Upload upload, StudentIndex index) {
         Match match = upload.match();
-        if (Uploads.assignmentOf(upload.name(), assigned).isPresent()) {
-            return new Stray(upload.name(), "left out with --assign", false);
+        if (upload.isAssigned()) {
+            return upload.label().who().equals(NOBODY)
+                    ? Stray.LEFT_OUT
+                    : "its owner " + upload.label().who() + " is no longer in the roster";
         } else if (!upload.mayContainCode()) {
-            return new Stray(upload.name(), "it is no code", false);
+            return "it is no code";
         } else if (match.candidates().size() == 1) {
-            return new Stray(
-                    upload.name(),
-                    "several users of the platform have the name of "
-                            + match.candidates().get(0),
-                    true);
+            return "several users of the platform have the name of "
+                    + match.candidates().get(0);
         } else if (match.mentionsAnybody()) {
-            return new Stray(upload.name(), "it fits " + StudentIndex.describe(match.candidates()), true);
+            return "it fits " + StudentIndex.describe(match.candidates());
         }
-        return new Stray(
-                upload.name(),
-                "it fits nobody in the roster" + index.suggestion(upload.label().who()),
-                true);
+        return "it fits nobody in the roster" + index.suggestion(upload.label().who());
     }
 
-    /** Whether the download has a file or folder with this path or name. */
-    public boolean contains(String file) {
-        return names().anyMatch(name -> name.equals(file) || name.endsWith("/" + file));
+    /** The attempts of all groups. */
+    public Stream<HandIn> handIns() {
+        return groups.stream().flatMap(group -> group.attempts().stream());
     }
 
-    /** Whether {@code files}, the {@link Arrival#file} of a result, names a file of this download. */
-    public boolean mentions(String files) {
-        return names().anyMatch(name ->
-                files.equals(name) || files.startsWith(name + " and ") || files.startsWith(name + " with "));
-    }
-
-    private Stream<String> names() {
-        return Stream.concat(
-                uploads.values().stream().flatMap(List::stream), strays.stream().map(Stray::name));
+    /** The names of all who have a file in this download. */
+    public Set<String> names() {
+        return groups.stream().flatMap(group -> group.names().stream()).collect(Collectors.toSet());
     }
 }

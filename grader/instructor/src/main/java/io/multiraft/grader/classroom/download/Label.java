@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.roster.Match;
+import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import java.math.BigInteger;
@@ -23,10 +24,10 @@ import java.util.stream.Stream;
  * @param time as in {@link Arrival#time}
  * @param sequence a number that is higher for later uploads; null if there is none
  */
-record Label(Platform platform, String who, String account, String time, boolean isLate, BigInteger sequence) {
+public record Label(Platform platform, String who, String account, String time, boolean isLate, BigInteger sequence) {
 
     /** The platforms whose names have a known structure. */
-    enum Platform {
+    public enum Platform {
         /** {@code lindaya_LATE_1001_50007_lab1.zip}. */
         CANVAS,
         /** {@code Daya Lin_4711_assignsubmission_file}. */
@@ -48,6 +49,20 @@ record Label(Platform platform, String who, String account, String time, boolean
     private static final Pattern BRIGHTSPACE_TIME = Pattern.compile(
             "(?i)(?:(?<day1>\\d{1,2}) )?(?<month>[a-z]{3})[a-z]*\\.?"
                     + "(?: (?<day2>\\d{1,2}))?,? (?<year>\\d{4}),? (?<hour>\\d{1,2})\\D?(?<minute>\\d\\d)(?:\\D(?<half>[AP])M)?(?![\\d]).*");
+
+    /** The label of the outermost part of {@code path} that a platform has named. */
+    public static Label inPath(String path) {
+        return Stream.of(path.split("/"))
+                .map(Label::of)
+                .filter(label -> label.platform != Platform.OTHER)
+                .findFirst()
+                .orElseGet(() -> new Label(Platform.OTHER, path, "", null, false, null));
+    }
+
+    /** Canvas names the file of a group after the group, and gives it the number of one member. */
+    public boolean namesGroupOf(Student student) {
+        return platform == Platform.CANVAS && !who.isEmpty() && !student.names().isEmpty() && !student.resembles(who);
+    }
 
     /** The label of the file or folder with this name. */
     static Label of(String name) {
@@ -127,10 +142,10 @@ record Label(Platform platform, String who, String account, String time, boolean
         return switch (platform) {
             case CANVAS -> matchCanvas(index);
             case MOODLE -> {
-                List<Student> participant = index.withAccount("Participant " + account);
+                List<Student> participant = index.withAccount(MoodleWorksheet.PARTICIPANT + account);
                 Match byName = index.match(who);
                 // the numbers differ between assignments, so the name comes first
-                yield byName.mentionsAnybody() || !who.matches("(?i)participant|teilnehmer\\S*|参与者")
+                yield byName.mentionsAnybody() || !who.matches("(?i)participant|teilnehmer\\S*|参与[者人]")
                         ? byName.narrowedBy(Match.of(participant))
                         : Match.of(participant);
             }

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -24,10 +23,8 @@ import java.util.stream.Stream;
  * Divides a download into uploads. The outermost file or folder whose name mentions a student is an upload. Folders
  * and archives that only hold the uploads of others, such as those of sections, are opened. Each file of the download
  * ends up in exactly one upload, which may have no owner.
- *
- * @param assigned the owners that the instructor has named, by the path or name of a file
  */
-record Uploads(Download download, StudentIndex index, Map<String, String> assigned) {
+record Uploads(Download download, StudentIndex index, Assignments assignments, UploadReader reader) {
     /** Levels of folders and archives around the uploads. */
     private static final int MAX_DEPTH = 4;
 
@@ -36,20 +33,14 @@ record Uploads(Download download, StudentIndex index, Map<String, String> assign
         return withoutNamesakes(divide(content(download.root(), ""), 0));
     }
 
-    /** The key of {@code assigned} that means the file {@code name}. */
-    static Optional<String> assignmentOf(String name, Map<String, String> assigned) {
-        return Stream.of(name, name.substring(name.lastIndexOf('/') + 1))
-                .filter(assigned::containsKey)
-                .findFirst();
-    }
-
     private List<Upload> content(Path folder, String prefix) {
         Receipts receipts = new Receipts(folder);
         return Download.contentOf(folder).stream()
                 .map(path -> receipts.upload(
                         path, prefix + Normalizer.normalize(path.getFileName().toString(), Normalizer.Form.NFC), index))
-                .map(upload -> assignmentOf(upload.name(), assigned)
-                        .map(key -> byInstructor(upload, assigned.get(key)))
+                .map(upload -> assignments
+                        .ownerOf(upload, reader)
+                        .map(who -> byInstructor(upload, who))
                         .orElse(upload))
                 .toList();
     }
@@ -59,8 +50,9 @@ record Uploads(Download download, StudentIndex index, Map<String, String> assign
         return new Upload(
                 upload.path(),
                 upload.name(),
-                new Label(label.platform(), label.who(), "", label.time(), label.isLate(), label.sequence()),
-                Match.of(who.equals(Intake.NOBODY) ? List.of() : index.named(who)));
+                new Label(label.platform(), who, "", label.time(), label.isLate(), label.sequence()),
+                Match.of(who.equals(Intake.NOBODY) ? List.of() : index.named(who)),
+                true);
     }
 
     private List<Upload> divide(List<Upload> content, int depth) {
@@ -70,7 +62,7 @@ record Uploads(Download download, StudentIndex index, Map<String, String> assign
     }
 
     private List<Upload> divide(Upload upload, int depth) {
-        if (assignmentOf(upload.name(), assigned).isPresent()) {
+        if (upload.isAssigned()) {
             return List.of(upload);
         }
         boolean mayHoldUploads = depth < MAX_DEPTH
@@ -96,8 +88,7 @@ record Uploads(Download download, StudentIndex index, Map<String, String> assign
     }
 
     private boolean isKnown(Upload upload) {
-        return upload.match().mentionsAnybody()
-                || assignmentOf(upload.name(), assigned).isPresent();
+        return upload.match().mentionsAnybody() || upload.isAssigned();
     }
 
     /** The name of a folder with many uploads may mention a student by chance, for example in a year. */
@@ -131,9 +122,8 @@ record Uploads(Download download, StudentIndex index, Map<String, String> assign
             return List.of(folder);
         }
         return content.stream()
-                .map(file -> assignmentOf(file.name(), assigned).isPresent()
-                        ? file
-                        : new Upload(file.path(), file.name(), folder.label(), folder.match()))
+                .map(file ->
+                        file.isAssigned() ? file : new Upload(file.path(), file.name(), folder.label(), folder.match()))
                 .toList();
     }
 

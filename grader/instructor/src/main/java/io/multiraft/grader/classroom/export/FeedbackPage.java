@@ -6,7 +6,6 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
-import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Language;
@@ -16,7 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The page that tells one student about all labs. It loads no other files, and contains no seed. */
+/** The page that tells one student about one lab or all labs. It loads no other files, and contains no seed. */
 public final class FeedbackPage {
     private static final String HEAD = """
             <!doctype html>
@@ -54,29 +53,38 @@ public final class FeedbackPage {
      * @param diagrams returns the page that shows the first failure of a result, if there is one
      */
     public static String of(
-            GradeTable.Row row, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+            GradeTable.Row row,
+            Optional<String> onlyLab,
+            Set<String> hiddenTests,
+            Function<SubmissionResult, Optional<String>> diagrams) {
         FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
         String title = Text.format(
                 "feedback.title", row.student().map(Student::toString).orElse(row.name()));
         page.add("title", title);
         page.add("h1", title);
-        page.add("p", Text.format("feedback.total", Numbers.text(row.total())));
-        row.grades().forEach(page::addLab);
+        if (onlyLab.isEmpty() && !row.totalText().isEmpty()) {
+            page.add("p", Text.format("feedback.total", row.totalText()));
+        }
+        onlyLab.map(Set::of)
+                .orElse(row.grades().keySet())
+                .forEach(lab -> page.addLab(lab, row.grades().get(lab)));
         return page.html.append("</html>\n").toString();
     }
 
     private void addLab(String lab, LabGrade grade) {
-        add("h2", Text.format("feedback.points-of-lab", lab, Numbers.text(grade.points()), grade.max()));
+        add(
+                "h2",
+                grade.state() == LabGrade.State.FINAL
+                        ? Text.format("feedback.points-of-lab", lab, grade.text(), grade.max())
+                        : lab);
         SubmissionResult result = grade.result();
         if (result != null) {
             add(
                     "p",
-                    result.arrival() == null
-                            ? Text.format("feedback.score", result.score())
-                            : Text.format(
-                                    "feedback.score-of-file",
-                                    result.score(),
-                                    result.arrival().file()));
+                    Text.format(
+                            "feedback.score-of-file",
+                            result.score(),
+                            result.arrival().file()));
         }
         html.append("<ul>\n");
         grade.remarkTexts().forEach(remark -> add("li", remark.shown()));

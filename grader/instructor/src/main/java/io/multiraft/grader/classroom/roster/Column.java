@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,7 +23,13 @@ enum Column {
     FIRST_NAME("(student)?(first|given|fore)names?|first|vorname|prenom|名|名字"),
     LAST_NAME("(student)?(last|family|sur)name|last|nachname|nom|姓|姓氏"),
     TEAM("(project|lab)?(team|group)s?(name|id|no|number)?|gruppe|小组(名称|名|编号|号)?|组号|组别|组名|组|分组|团队(名称)?|队伍|队名"),
+    /** When the student has handed in. */
+    TIME("(?!)"),
     OTHER("(?!)");
+
+    /** Blackboard, Brightspace and Moodle mark the columns with grades in their titles. */
+    static final Pattern GRADE_TITLE = Pattern.compile(
+            ".*(\\[Total Pts|Points Grade|Grade (Symbol|Numerator|Denominator)|\\((Real|Percentage|Letter)\\)).*");
 
     /** Separates the parts of a title such as {@code 学号/Student ID} or {@code Name (Last, First)}. */
     private static final Pattern PARTS =
@@ -31,8 +41,22 @@ enum Column {
         this.titles = Pattern.compile(titles);
     }
 
-    /** The kind of the column with this title. */
-    static Column of(String title) {
+    /** The kind that {@code --roster-column} calls {@code label}. */
+    static Column labelled(String label) {
+        return Stream.of(ID, LOGIN, EMAIL, NAME, FIRST_NAME, LAST_NAME, TIME, OTHER)
+                .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("--roster-column must have the form KIND=TITLE, where"
+                        + " KIND is id, login, email, name, first-name, last-name, time or other"));
+    }
+
+    /** The kind of the column with this title. {@code named} is as in {@link Roster#namedColumns}. */
+    static Column of(String title, Map<String, String> named) {
+        if (named.containsKey(title)) {
+            return labelled(named.get(title));
+        } else if (GRADE_TITLE.matcher(title).matches()) {
+            return OTHER;
+        }
         Column whole = ofWords(title);
         return whole == OTHER ? ofWords(PARTS.split(title, 2)[0]) : whole;
     }
@@ -50,6 +74,24 @@ enum Column {
 
     /** Whether such a column tells who a student is. */
     boolean identifies() {
-        return this != TEAM && this != OTHER;
+        return this != TEAM && this != TIME && this != OTHER;
+    }
+
+    /** The kinds of all columns of a table. In Canvas's gradebook, the title of an assignment ends with its number. */
+    static List<Column> allOf(List<String> header, List<List<String>> rows, Map<String, String> named) {
+        Optional<MoodleWorksheet> worksheet = MoodleWorksheet.of(header, rows);
+        List<Column> kinds = new ArrayList<>();
+        for (String title : header) {
+            Column kind = of(title, named);
+            if (kind == OTHER && !named.containsKey(title) && worksheet.isPresent()) {
+                kind = worksheet.get().kindOf(kinds.size(), rows);
+            }
+            kinds.add(isAssignmentOfCanvas(title, header) ? OTHER : kind);
+        }
+        return kinds;
+    }
+
+    static boolean isAssignmentOfCanvas(String title, List<String> header) {
+        return header.contains("ID") && header.contains("Section") && title.matches(".* \\(\\d+\\)");
     }
 }

@@ -9,10 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The class list, as it is stored in the results folder.
@@ -20,10 +23,34 @@ import java.util.stream.Collectors;
  * @param header the titles of the columns
  * @param pointsPossible the row of this name in a gradebook of Canvas; empty if there is none
  * @param teamColumn title of the column with the teams; empty if students work alone
+ * @param namedColumns what the instructor has said that columns contain, for example {@code id}, by their titles
  */
-public record Roster(List<String> header, List<String> pointsPossible, String teamColumn, List<Student> students) {
-    /** The team of {@code student}; empty if the student works alone. */
-    public Optional<String> teamOf(Student student) {
+public record Roster(
+        List<String> header,
+        List<String> pointsPossible,
+        String teamColumn,
+        List<Student> students,
+        Map<String, String> namedColumns) {
+    private static final Set<String> CANVAS_TITLES = Set.of(
+            "Student",
+            "LastName",
+            "FirstName",
+            "ID",
+            "SIS User ID",
+            "SIS Login ID",
+            "Integration ID",
+            "Root Account",
+            "Section");
+
+    /** Earlier releases stored no named columns, and could take the scores of an assignment for teams. */
+    public Roster {
+        if (namedColumns == null && Column.isAssignmentOfCanvas(teamColumn, header)) {
+            teamColumn = "";
+        }
+        namedColumns = new TreeMap<>(Objects.requireNonNullElse(namedColumns, Map.of()));
+    }
+
+    private Optional<String> teamCell(Student student) {
         return teamColumn.isEmpty()
                 ? Optional.empty()
                 : Optional.of(student.cells().get(header.indexOf(teamColumn)))
@@ -37,13 +64,61 @@ public record Roster(List<String> header, List<String> pointsPossible, String te
         return students.stream().collect(Collectors.toMap(Student::key, student -> student, (first, last) -> last));
     }
 
-    /** The members of each team. */
+    /** The members of each team. Case and spaces make no other team; the first spelling is its name. */
     public Map<String, List<Student>> teams() {
+        Map<String, String> names = new HashMap<>();
         Map<String, List<Student>> teams = new LinkedHashMap<>();
-        students.forEach(student -> teamOf(student)
+        students.forEach(student -> teamCell(student)
+                .map(team -> names.computeIfAbsent(Words.plain(team).replace(" ", ""), any -> team))
                 .ifPresent(team ->
                         teams.computeIfAbsent(team, name -> new ArrayList<>()).add(student)));
         return teams;
+    }
+
+    /** The name of each student's team, by the student's key. Those who work alone have no entry. */
+    public Map<String, String> teamsByKey() {
+        Map<String, String> byKey = new HashMap<>();
+        teams().forEach((team, members) -> members.forEach(member -> byKey.put(member.key(), team)));
+        return byKey;
+    }
+
+    /** The layout of this list if it is a grading worksheet of Moodle. */
+    public Optional<MoodleWorksheet> worksheet() {
+        return MoodleWorksheet.of(header, rows());
+    }
+
+    private List<List<String>> rows() {
+        return students.stream().map(Student::cells).toList();
+    }
+
+    /** The indexes of the columns that tell who a student is. */
+    public List<Integer> identifyingColumns() {
+        List<Column> kinds = Column.allOf(header, rows(), namedColumns);
+        return IntStream.range(0, header.size())
+                .filter(i -> comesFromCanvas()
+                        ? CANVAS_TITLES.contains(header.get(i))
+                        : kinds.get(i).identifies())
+                .boxed()
+                .toList();
+    }
+
+    /** Whether a platform has marked the column with this title as one with grades. */
+    public boolean hasGradesIn(String title) {
+        return Column.isAssignmentOfCanvas(title, header)
+                || Column.GRADE_TITLE.matcher(title).matches();
+    }
+
+    /** When each student has last handed in, in ISO 8601, by key; as far as this list says so. */
+    public Map<String, String> timesOfSubmission() {
+        int named = Column.allOf(header, rows(), namedColumns).indexOf(Column.TIME);
+        int column =
+                named >= 0 ? named : worksheet().map(MoodleWorksheet::submitted).orElse(-1);
+        Map<String, String> times = new HashMap<>();
+        if (column >= 0) {
+            students.forEach(student ->
+                    WrittenTime.parse(student.cells().get(column)).ifPresent(time -> times.put(student.key(), time)));
+        }
+        return times;
     }
 
     /** Whether this list was exported from Canvas, so that it contains the numbers in the names of Canvas's files. */
@@ -66,7 +141,75 @@ public record Roster(List<String> header, List<String> pointsPossible, String te
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException("the roster has no column " + title
                                 + "; --teams needs none, or one of: " + String.join(", ", header)));
-        return new Roster(header, pointsPossible, column, students);
+        return new Roster(header, pointsPossible, column, students, namedColumns);
+    }
+
+    /** The same list with the teams of {@code other}. */
+    public Roster withTeamsOf(Roster other) {
+        if (other.teamColumn.isEmpty()) {
+            return withTeams("none");
+        }
+        int column = header.contains(other.teamColumn) ? header.indexOf(other.teamColumn) : header.size();
+        Map<String, String> teams = other.teamsByKey();
+        return new Roster(
+                withCell(header, column, other.teamColumn),
+                pointsPossible.isEmpty() ? pointsPossible : withCell(pointsPossible, column, ""),
+                other.teamColumn,
+                students.stream()
+                        .map(student -> student.withCells(
+                                withCell(student.cells(), column, teams.getOrDefault(student.key(), ""))))
+                        .toList(),
+                namedColumns);
+    }
+
+    /** This list and those of {@code earlier} who have left the class, but whose upload still counts for a partner. */
+    public Roster withFormerMembers(Roster earlier, Set<String> uploaders) {
+        Map<String, String> teams = teamsByKey();
+        Set<String> listed = byKey().keySet();
+        Map<String, Student> everybody = including(earlier).byKey();
+        List<Student> all = new ArrayList<>(students);
+        earlier.teams()
+                .forEach((team, members) -> members.stream()
+                        .filter(member -> !listed.contains(member.key()) && uploaders.contains(member.key()))
+                        .filter(member -> members.stream().anyMatch(partner -> team.equals(teams.get(partner.key()))))
+                        .map(member -> everybody.get(member.key()))
+                        .forEach(member ->
+                                all.add(member.withCells(withCell(member.cells(), header.indexOf(teamColumn), team)))));
+        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
+    }
+
+    private static List<String> withCell(List<String> cells, int column, String value) {
+        return IntStream.range(0, Math.max(cells.size(), column + 1))
+                .mapToObj(i -> i == column ? value : cells.get(i))
+                .toList();
+    }
+
+    /** This list without the students with these keys. */
+    public Roster without(Set<String> keys) {
+        return new Roster(
+                header,
+                pointsPossible,
+                teamColumn,
+                students.stream()
+                        .filter(student -> !keys.contains(student.key()))
+                        .toList(),
+                namedColumns);
+    }
+
+    /** This list and the students that only {@code other} has. These bring no team, grade or number of Moodle. */
+    public Roster including(Roster other) {
+        List<Student> missing = other.without(byKey().keySet()).students;
+        if (missing.isEmpty()) {
+            return this;
+        }
+        Set<Integer> copied = new HashSet<>(other.identifyingColumns());
+        other.worksheet().ifPresent(worksheet -> copied.remove(0));
+        List<Student> all = new ArrayList<>(students);
+        missing.forEach(student -> all.add(student.withCells(header.stream()
+                .map(other.header::indexOf)
+                .map(i -> copied.contains(i) ? student.cells().get(i) : "")
+                .toList())));
+        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
     }
 
     /**
@@ -74,9 +217,17 @@ public record Roster(List<String> header, List<String> pointsPossible, String te
      * results are stored, even if the lists have different columns. The choice of the teams' column is kept, too.
      */
     public Roster replacing(Roster earlier) {
-        Map<Student, String> keys = earlierKeys(earlier, Student::accounts, true);
+        Map<Student, String> keys = earlierKeys(earlier, Student::lastingAccounts, true);
         if (keys.isEmpty()) {
-            keys = earlierKeys(earlier, Student::names, false);
+            keys.putAll(earlierKeys(earlier, Student::names, false));
+        }
+        Map<String, Student> known = earlier.byKey();
+        Set<String> claimed = new HashSet<>(keys.values());
+        for (Student student : students) { // namesakes, and logins that differ only in punctuation
+            Student same = known.get(student.key());
+            if (same != null && same.names().equals(student.names()) && claimed.add(student.key())) {
+                keys.putIfAbsent(student, student.key());
+            }
         }
         Set<String> used = new HashSet<>();
         earlier.students.forEach(student -> used.add(student.key().toLowerCase(Locale.ROOT)));
@@ -88,7 +239,11 @@ public record Roster(List<String> header, List<String> pointsPossible, String te
         boolean keepsTeams = header.contains(earlier.teamColumn) && !earlier.teamColumn.isEmpty();
         boolean keepsNoTeams = earlier.teamColumn.isEmpty() && earlier.header.contains(teamColumn);
         return new Roster(
-                header, pointsPossible, keepsTeams || keepsNoTeams ? earlier.teamColumn : teamColumn, renamed);
+                header,
+                pointsPossible,
+                keepsTeams || keepsNoTeams ? earlier.teamColumn : teamColumn,
+                renamed,
+                namedColumns);
     }
 
     /** The earlier key of each student who shares {@code values} with exactly one student of {@code earlier}. */

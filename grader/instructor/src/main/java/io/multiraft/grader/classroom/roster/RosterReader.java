@@ -29,15 +29,18 @@ public final class RosterReader {
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
 
     private final Path file;
+    private final Map<String, String> named;
     private final Consumer<String> notes;
     private final List<Student> students = new ArrayList<>();
     private final Map<String, Student> byKey = new HashMap<>();
     private final Set<String> usedKeys = new HashSet<>();
     private List<String> header;
     private List<Column> columns;
+    private boolean isWorksheet;
     private List<String> pointsPossible = List.of();
 
-    private RosterReader(Path file, Consumer<String> notes) {
+    private RosterReader(Path file, Map<String, String> named, Consumer<String> notes) {
+        this.named = named;
         this.file = file;
         this.notes = notes;
     }
@@ -45,15 +48,17 @@ public final class RosterReader {
     /**
      * Reads a CSV or xlsx file.
      *
+     * @param named as in {@link Roster#namedColumns}
      * @param notes receives a line for each row or sheet that is left out
      * @throws IllegalArgumentException if the file cannot be read, or if it is not clear who the students are
      */
-    public static Roster read(Path file, Consumer<String> notes) {
-        RosterReader reader = new RosterReader(file, note -> notes.accept(UntrustedText.printable(note)));
-        Sheet.in(file).forEach(reader::read);
+    public static Roster read(Path file, Map<String, String> named, Consumer<String> notes) {
+        named.values().forEach(Column::labelled);
+        RosterReader reader = new RosterReader(file, named, note -> notes.accept(UntrustedText.printable(note)));
+        Sheet.in(file, named).forEach(reader::read);
         if (reader.header == null) {
             throw new IllegalArgumentException(file + " has no row with the titles of its columns; add one with titles"
-                    + " such as ID, Login, Email, Name, Team, 学号 or 姓名");
+                    + " such as ID, Login, Email, Name, Team, 学号 or 姓名, or name yours with --roster-column id=TITLE");
         } else if (reader.students.isEmpty()) {
             throw new IllegalArgumentException(file + " lists no students below the titles of its columns");
         }
@@ -61,7 +66,7 @@ public final class RosterReader {
     }
 
     private void read(Sheet sheet) {
-        Optional<Row> titles = sheet.header();
+        Optional<Row> titles = sheet.header(named);
         if (titles.isEmpty()
                 || (header != null
                         && !header.equals(withoutEmptyEnd(titles.get().cells())))) {
@@ -77,6 +82,9 @@ public final class RosterReader {
         if (header == null) {
             header = withoutEmptyEnd(titles.get().cells());
             columns = columns(rows);
+            isWorksheet = MoodleWorksheet.of(
+                            header, rows.stream().map(Row::cells).toList())
+                    .isPresent();
         }
         for (Row row : rows) {
             if (sheet.name().isEmpty()
@@ -99,7 +107,7 @@ public final class RosterReader {
 
     /** A column "ID" that only numbers the rows is not used if there is a real id. */
     private List<Column> columns(List<Row> rows) {
-        List<Column> kinds = new ArrayList<>(header.stream().map(Column::of).toList());
+        List<Column> kinds = Column.allOf(header, rows.stream().map(Row::cells).toList(), named);
         for (int i = 0; i < kinds.size(); i++) {
             int column = i;
             boolean numbersRows = IntStream.range(0, Math.min(3, rows.size()))
@@ -168,6 +176,9 @@ public final class RosterReader {
     private List<String> accounts(Row row, List<String> cells) {
         List<String> accounts = Stream.of(Column.ID, Column.LOGIN, Column.EMAIL)
                 .flatMap(kind -> values(cells, kind))
+                .map(value -> isWorksheet && value.equals(cells.get(0))
+                        ? value.replaceFirst("\\D+", MoodleWorksheet.PARTICIPANT)
+                        : value)
                 .map(value -> value.replaceFirst("^#", "").replaceFirst("^(\\d+)[.,]0+$", "$1"))
                 .filter(value -> !Words.of(value).words().isEmpty() && !value.matches("(?i)n/a|null|无"))
                 .sorted(Comparator.comparing(value -> value.matches("\\D+ \\d+")))
@@ -212,7 +223,7 @@ public final class RosterReader {
     private Roster roster() {
         for (int i = 0; i < header.size(); i++) {
             if (columns.get(i) == Column.TEAM) {
-                Roster roster = new Roster(header, pointsPossible, header.get(i), students);
+                Roster roster = new Roster(header, pointsPossible, header.get(i), students, named);
                 if (Words.plain(header.get(i)).contains("team")
                         || roster.teams().values().stream().allMatch(team -> team.size() <= MAX_GUESSED_TEAM_SIZE)) {
                     return roster;
@@ -222,7 +233,7 @@ public final class RosterReader {
                                 + " students; if they hand in together, add --teams \"" + header.get(i) + "\"");
             }
         }
-        return new Roster(header, pointsPossible, "", students);
+        return new Roster(header, pointsPossible, "", students, named);
     }
 
     private String at(Row row) {

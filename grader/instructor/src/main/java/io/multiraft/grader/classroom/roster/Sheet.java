@@ -12,15 +12,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.dhatim.fastexcel.reader.Cell;
+import org.dhatim.fastexcel.reader.CellRangeAddress;
 import org.dhatim.fastexcel.reader.CellType;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
 import org.dhatim.fastexcel.reader.ReadingOptions;
@@ -47,17 +51,27 @@ record Sheet(String name, List<Row> rows) {
             return column < cells.size() ? cells.get(column) : "";
         }
 
-        private long identifyingColumns() {
-            return cells.stream().map(Column::of).filter(Column::identifies).count();
+        private long identifyingColumns(Map<String, String> named) {
+            return cells.stream()
+                    .map(title -> Column.of(title, named))
+                    .filter(Column::identifies)
+                    .count();
         }
     }
 
     /** The row with the titles of the columns: the first of those with the most known titles. */
-    Optional<Row> header() {
+    Optional<Row> header(Map<String, String> named) {
+        if (rows.size() > 1
+                && MoodleWorksheet.of(
+                                rows.get(0).cells(),
+                                rows.stream().skip(1).map(Row::cells).toList())
+                        .isPresent()) {
+            return Optional.of(rows.get(0));
+        }
         return rows.stream()
                 .limit(MAX_ROWS_ABOVE_HEADER)
-                .filter(row -> row.identifyingColumns() > 0)
-                .min(Comparator.comparing(row -> -row.identifyingColumns()));
+                .filter(row -> row.identifyingColumns(named) > 0)
+                .min(Comparator.comparing(row -> -row.identifyingColumns(named)));
     }
 
     /**
@@ -65,7 +79,7 @@ record Sheet(String name, List<Row> rows) {
      *
      * @throws IllegalArgumentException if it cannot be read
      */
-    static List<Sheet> in(Path file) {
+    static List<Sheet> in(Path file, Map<String, String> named) {
         if (Files.isRegularFile(file)) {
             if (file.toFile().length() > MAX_BYTES) {
                 throw new IllegalArgumentException(
@@ -73,24 +87,25 @@ record Sheet(String name, List<Row> rows) {
             }
             byte[] start = Arrays.copyOf(FileAccess.readBytes(file), 8);
             if (ReadableWorkbook.isOOXMLZipHeader(start)) {
-                return ofWorkbook(file);
+                return ofWorkbook(file, named);
             } else if (ReadableWorkbook.isOLE2Header(start)) {
                 throw new IllegalArgumentException(file + " has the old format xls, or is protected by a password;"
                         + " save it as xlsx or CSV without a password");
             }
         }
-        return List.of(ofCsv(file, TextFile.read(file)));
+        return List.of(ofCsv(file, TextFile.read(file), named));
     }
 
     /** The separator is the one with which the header has the most known titles, and then the most cells. */
-    private static Sheet ofCsv(Path file, String text) {
+    private static Sheet ofCsv(Path file, String text, Map<String, String> named) {
         String start = text.lines().limit(2 * MAX_ROWS_ABOVE_HEADER).collect(Collectors.joining("\n"));
         char best = ',';
         long bestScore = 0;
         for (char separator : SEPARATORS) {
             long score = new Sheet("", parse(file, start, separator, true))
-                    .header()
-                    .map(row -> 1000 * row.identifyingColumns() + row.cells().size())
+                    .header(named)
+                    .map(row ->
+                            1000 * row.identifyingColumns(named) + row.cells().size())
                     .orElse(0L);
             // a space also occurs within titles such as "Student ID", so it is only the last resort
             if (separator == ' ' ? bestScore < 1000 && score > 2000 : score > bestScore) {
@@ -148,7 +163,7 @@ record Sheet(String name, List<Row> rows) {
         return marked.matches() ? marked.replaceFirst("$1$2") : text;
     }
 
-    private static List<Sheet> ofWorkbook(Path file) {
+    private static List<Sheet> ofWorkbook(Path file, Map<String, String> named) {
         List<Sheet> sheets = new ArrayList<>();
         try (ReadableWorkbook workbook = new ReadableWorkbook(file.toFile(), new ReadingOptions(true, true))) {
             for (var sheet : workbook.getSheets().toList()) {
@@ -161,13 +176,36 @@ record Sheet(String name, List<Row> rows) {
                                         row.getRowNum(),
                                         row.stream().map(Sheet::text).toList())));
                     }
-                    sheets.add(new Sheet(sheet.getName(), rows));
+                    sheets.add(new Sheet(sheet.getName(), rows).filled(MergedCells.in(file, sheet.getId()), named));
                 }
             }
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(file + " is damaged, or it is no xlsx file; save it as xlsx or CSV", e);
         }
         return sheets.stream().map(sheet -> sheet.cleaned(file)).toList();
+    }
+
+    /** A cell that spans the rows of several students, such as that of their team, belongs to each of them. */
+    private Sheet filled(List<CellRangeAddress> merged, Map<String, String> named) {
+        Row titles = header(named).orElse(new Row(0, List.of()));
+        TreeMap<Long, Row> byNumber = new TreeMap<>();
+        rows.forEach(row -> byNumber.put(row.number(), row));
+        for (CellRangeAddress range : merged) {
+            Row first = byNumber.get(range.getFirstRow() + 1L);
+            int column = range.getFirstColumn();
+            if (first != null
+                    && first.number() > titles.number()
+                    && column < titles.cells().size()
+                    && !Column.of(titles.cell(column), named).identifies()) {
+                byNumber.subMap(first.number(), range.getLastRow() + 2L)
+                        .replaceAll((number, row) -> new Row(
+                                number,
+                                IntStream.range(0, titles.cells().size())
+                                        .mapToObj(i -> (i == column ? first : row).cell(i))
+                                        .toList()));
+            }
+        }
+        return new Sheet(name, List.copyOf(byNumber.values()));
     }
 
     private Sheet cleaned(Path file) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.roster;
 
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A row of the class list.
@@ -17,6 +18,25 @@ public record Student(String key, List<String> names, List<String> accounts, Lis
     /** The name for tables; empty if the class list has none. */
     public String name() {
         return names.isEmpty() ? "" : names.get(0);
+    }
+
+    /** The accounts without Moodle's number, which changes with each assignment. */
+    List<String> lastingAccounts() {
+        return accounts.stream()
+                .filter(account -> !account.startsWith(MoodleWorksheet.PARTICIPANT))
+                .toList();
+    }
+
+    /** Whether {@code text} contains a word of the student's name or of an account. */
+    public boolean resembles(String text) {
+        String letters = Words.of(text).joined();
+        return Stream.concat(names.stream(), accounts.stream())
+                .flatMap(name -> Words.of(name).words().stream())
+                .anyMatch(word -> word.length() > 1 && letters.contains(word));
+    }
+
+    Student withCells(List<String> newCells) {
+        return new Student(key, names, accounts, newCells);
     }
 
     Student withKey(String newKey) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
@@ -44,6 +45,7 @@ public final class StudentIndex {
     private final Roster roster;
     private final Map<String, Student> byKey;
     private final Map<String, List<Student>> teams;
+    private final Map<String, String> teamsByKey;
     private final Set<Integer> idLengths = new HashSet<>();
     private final Map<Kind, Map<String, Set<Student>>> exact = new EnumMap<>(Kind.class);
 
@@ -55,6 +57,7 @@ public final class StudentIndex {
         this.roster = roster;
         this.byKey = roster.byKey();
         this.teams = roster.teams();
+        this.teamsByKey = roster.teamsByKey();
         for (Kind kind : Kind.values()) {
             exact.put(kind, new HashMap<>());
             variants.put(kind, new HashMap<>());
@@ -62,7 +65,7 @@ public final class StudentIndex {
         for (Student student : roster.students()) {
             student.accounts().forEach(account -> addAccount(account, student));
             student.names().forEach(name -> addName(name, student));
-            roster.teamOf(student).ifPresent(team -> addTeam(team, student));
+            teamOf(student).ifPresent(team -> addTeam(team, student));
         }
     }
 
@@ -133,6 +136,34 @@ public final class StudentIndex {
         return found != null ? found : variants.get(kind).getOrDefault(withoutZeros(joined), Set.of());
     }
 
+    /** Of accounts that differ only in punctuation, the one that {@code text} spells exactly is meant. */
+    private Set<Student> lookUp(Kind kind, String joined, String text) {
+        Set<Student> found = lookUp(kind, joined);
+        if (kind != Kind.ACCOUNT || found.size() < 2) {
+            return found;
+        }
+        Set<Student> exactly = Sets.filter(
+                found,
+                student -> student.accounts().stream()
+                        .flatMap(account -> Stream.of(account, account.replaceFirst("@.*", "")))
+                        .anyMatch(account -> Words.of(account).joined().equals(joined)
+                                && Words.plain(text).contains(Words.plain(account))));
+        return exactly.size() == 1 ? Set.copyOf(exactly) : found;
+    }
+
+    /** The team of {@code student}; empty if the student works alone. */
+    public Optional<String> teamOf(Student student) {
+        return Optional.ofNullable(teamsByKey.get(student.key()));
+    }
+
+    /** The team that {@code text} mentions, if it mentions nobody else. */
+    public Optional<String> teamIn(String text) {
+        List<Mention> all = mentions(Words.ofFileName(text), text);
+        return all.size() == 1 && all.get(0).kind() == Kind.TEAM
+                ? teamOf(all.get(0).students().iterator().next())
+                : Optional.empty();
+    }
+
     /** The list that this is the index of. */
     public Roster roster() {
         return roster;
@@ -140,12 +171,12 @@ public final class StudentIndex {
 
     /** The students of whom {@code text} as a whole is an id, a login or an e-mail address. */
     public List<Student> withAccount(String text) {
-        return List.copyOf(lookUp(Kind.ACCOUNT, Words.of(text).joined()));
+        return List.copyOf(lookUp(Kind.ACCOUNT, Words.of(text).joined(), text));
     }
 
     /** {@code student} and the other members of the same team. */
     public List<Student> teamWith(Student student) {
-        return roster.teamOf(student).map(teams::get).orElse(List.of(student));
+        return teamOf(student).map(teams::get).orElse(List.of(student));
     }
 
     /**
@@ -160,7 +191,7 @@ public final class StudentIndex {
             return teams.get(who);
         }
         for (Kind kind : Kind.values()) {
-            Set<Student> found = lookUp(kind, Words.of(who).joined());
+            Set<Student> found = lookUp(kind, Words.of(who).joined(), who);
             if (kind != Kind.TEAM && found.size() > 1) {
                 throw new IllegalArgumentException(who + " fits several students: " + describe(found) + "; use the id");
             } else if (!found.isEmpty()) {
@@ -184,7 +215,7 @@ public final class StudentIndex {
     /** The students that {@code fileName} mentions. Their teams are not added. */
     public Match match(String fileName) {
         Words words = Words.ofFileName(fileName);
-        List<Mention> all = mentions(words);
+        List<Mention> all = mentions(words, fileName);
         List<Mention> mentions = all.stream()
                 .filter(mention -> mention.end() - mention.start() > 1 || !isPartOfLongerName(mention, all, words))
                 .toList();
@@ -208,7 +239,7 @@ public final class StudentIndex {
     }
 
     /** Longer mentions hide the shorter ones that they overlap: "Wei Li" does not mention the login "li". */
-    private List<Mention> mentions(Words words) {
+    private List<Mention> mentions(Words words, String text) {
         int count = words.words().size();
         List<Mention> mentions = new ArrayList<>();
         BitSet used = new BitSet();
@@ -218,7 +249,7 @@ public final class StudentIndex {
                 if (used.get(start, start + length).isEmpty()
                         && (start == 0 || !SHORT_NUMBER.matcher(joined).matches())) {
                     for (Kind kind : Kind.values()) {
-                        Set<Student> students = lookUp(kind, joined);
+                        Set<Student> students = lookUp(kind, joined, text);
                         if (!students.isEmpty()) {
                             mentions.add(new Mention(kind, start, start + length, students));
                             used.set(start, start + length);

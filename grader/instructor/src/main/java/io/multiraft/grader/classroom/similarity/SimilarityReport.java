@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
 import io.multiraft.grader.classroom.submission.StudentCode;
@@ -12,6 +15,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,16 +57,25 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
      * @param home root of this repository, which contains the skeleton
      * @param top the number of pairs to describe
      */
-    public static SimilarityReport of(ResultFolder results, String lab, Path home, int top) {
+    public static SimilarityReport of(LabRecord record, SortedMap<String, Choice> choices, Path home, int top) {
+        String lab = record.name();
         Set<Long> skeleton = new HashSet<>();
-        sources(home, lab).values().forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
+        sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "")
+                .values()
+                .forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
         Function<String, Fingerprints> fingerprints = name -> {
             Fingerprints found = new Fingerprints();
-            sources(results.sources(lab).resolve(name), lab)
+            List<Revision> revisions = choices.get(name).attempt().revisions();
+            sources(
+                            revisions.isEmpty()
+                                    ? Map.of()
+                                    : record.store()
+                                            .code(Iterables.getLast(revisions).code()),
+                            StudentCode.folderOf(lab))
                     .forEach((file, source) -> found.add(file, source, skeleton));
             return found;
         };
-        List<String> all = onePerTeam(results, lab);
+        List<String> all = onePerTeam(choices.values());
         List<long[]> hashes =
                 all.parallelStream().map(fingerprints).map(Fingerprints::hashes).toList();
         Map<Boolean, List<Integer>> byLength = IntStream.range(0, all.size())
@@ -76,7 +90,7 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
                                 names.get(pair.second()),
                                 pair.similarity(),
                                 fingerprints,
-                                name -> traces(results, lab, name)))
+                                name -> traces(choices.get(name))))
                         .toList();
         long compared = (long) names.size() * (names.size() - 1) / 2;
         return new SimilarityReport(
@@ -86,16 +100,12 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
                 byLength.get(false).stream().map(all::get).toList());
     }
 
-    private static List<String> onePerTeam(ResultFolder results, String lab) {
+    private static List<String> onePerTeam(Collection<Choice> choices) {
         Set<String> teams = new HashSet<>();
-        boolean mayHaveTeams = results.roster().isPresent();
-        return results.submissionNames(lab).stream()
-                .sorted()
-                .filter(name -> !mayHaveTeams
-                        || results.result(lab, name)
-                                .flatMap(SubmissionResult::team)
-                                .map(teams::add)
-                                .orElse(true))
+        return choices.stream()
+                .filter(choice -> choice.arrival().team() == null
+                        || teams.add(choice.arrival().team()))
+                .map(Choice::submission)
                 .toList();
     }
 
@@ -164,9 +174,9 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
     }
 
     /** By test: the trace hash, if the submission has passed the test. */
-    private static Map<String, String> traces(ResultFolder results, String lab, String name) {
+    private static Map<String, String> traces(Choice choice) {
         Map<String, String> hashes = new HashMap<>();
-        results.result(lab, name).map(SubmissionResult::report).stream()
+        choice.result().map(SubmissionResult::report).stream()
                 .flatMap(report -> report.labs().stream())
                 .flatMap(each -> each.steps().stream())
                 .flatMap(step -> step.tests().stream())
@@ -175,15 +185,18 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
         return hashes;
     }
 
-    /** The texts of the Java files in the package of {@code lab}, by their names, without the warm-up. */
-    private static Map<String, String> sources(Path repository, String lab) {
-        Path folder = repository.resolve(StudentCode.folderOf(lab));
+    /** The texts of the Java files in {@code folder}, by their names, without the warm-up. */
+    private static Map<String, String> sources(Map<String, byte[]> files, String folder) {
         Map<String, String> sources = new LinkedHashMap<>();
-        FileAccess.filesIn(folder).stream()
-                .filter(file -> file.toString().endsWith(".java") && !file.endsWith(SourceTree.WARM_UP_FILE))
-                .forEach(file -> sources.put(
-                        UntrustedText.printable(FileAccess.relativePath(folder, file)),
-                        TextFile.decode(FileAccess.readBytes(file)).text()));
+        files.forEach((path, content) -> {
+            if (path.startsWith(folder)
+                    && path.endsWith(".java")
+                    && !("/" + path).endsWith("/" + SourceTree.WARM_UP_FILE)) {
+                sources.put(
+                        UntrustedText.printable(path.substring(folder.length())),
+                        TextFile.decode(content).text());
+            }
+        });
         return sources;
     }
 }

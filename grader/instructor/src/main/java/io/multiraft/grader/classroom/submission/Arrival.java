@@ -63,8 +63,8 @@ public record Arrival(
         return wasEarlier ? new Arrival(first.file, first.time, first.markedLate, team, remarks, remarkTexts) : this;
     }
 
-    /** Whether both times are known, and this one is the earlier. */
-    public boolean isBefore(Arrival other) {
-        return time != null && other.time != null && time.compareTo(other.time) < 0;
+    /** The same arrival at another time. */
+    public Arrival at(String newTime) {
+        return new Arrival(file, newTime, markedLate, team, remarks, remarkTexts);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class GitRepository {
     private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable");
     private static final long MAX_REF_BYTES = 10_000_000;
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
+    private static final int MAX_BRANCH_NAMES_BYTES = 300;
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
     /**
@@ -65,14 +67,40 @@ final class GitRepository {
     static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
             throws RejectedSubmissionException {
         try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
-            requireSelfContained(repository);
-            Path temporary = folder.path();
-            copyBranches(repository, temporary);
-            FileAccess.write(temporary.resolve("config"), configuration(repository));
-            FileAccess.write(temporary.resolve("info/attributes"), ATTRIBUTES);
-            readArchive(temporary, repository.resolve("objects"), sources, timeLimit);
+            // Git begins the archive of a commit with its own header. The archive of a tree would begin with a file
+            // name, which a student could make look like the start of another, compressed archive.
+            readArchive(
+                    start(repository, folder.path(), timeLimit, "archive", "--format=tar", "HEAD^{commit}"),
+                    sources,
+                    timeLimit);
         } catch (IOException | UncheckedIOException e) {
             throw new RejectedSubmissionException(Text.of("feedback.unreadable-commit"));
+        }
+    }
+
+    /** Some of the branches with commits that the current one lacks; none if Git cannot tell. */
+    static List<String> unmergedBranches(Path repository) {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
+            Process git = start(
+                    repository,
+                    folder.path(),
+                    TIME_LIMIT,
+                    "for-each-ref",
+                    "--no-merged=HEAD",
+                    "--count=3",
+                    "--format=%(refname:short)",
+                    "refs/heads",
+                    "refs/remotes/origin");
+            try (InputStream names = git.getInputStream()) {
+                return new String(names.readNBytes(MAX_BRANCH_NAMES_BYTES), StandardCharsets.UTF_8)
+                        .lines()
+                        .map(UntrustedText::printable)
+                        .toList();
+            } finally {
+                git.destroyForcibly();
+            }
+        } catch (IOException | UncheckedIOException | RejectedSubmissionException e) {
+            return List.of(); // a working tree can be graded without its history
         }
     }
 
@@ -122,16 +150,19 @@ final class GitRepository {
                 + (Files.exists(repository.resolve("reftable")) ? "refstorage = reftable\n" : "");
     }
 
-    private static void readArchive(Path gitDir, Path objects, SourceFiles sources, Duration timeLimit)
+    /** Starts Git on a temporary repository in the empty folder {@code gitDir}. */
+    private static Process start(Path repository, Path gitDir, Duration timeLimit, String... arguments)
             throws IOException, RejectedSubmissionException {
+        requireSelfContained(repository);
+        copyBranches(repository, gitDir);
+        FileAccess.write(gitDir.resolve("config"), configuration(repository));
+        FileAccess.write(gitDir.resolve("info/attributes"), ATTRIBUTES);
+        Path objects = repository.resolve("objects");
         ProcessBuilder builder = Files.isExecutable(Path.of("/bin/sh"))
                 ? new ProcessBuilder("/bin/sh", "-c", WITH_MEMORY_LIMIT, "sh")
                 : new ProcessBuilder();
-        // Git begins the archive of a commit with its own header. The archive of a tree would begin with a file name,
-        // which a student could make look like the start of another, compressed archive.
-        builder.command()
-                .addAll(List.of(
-                        "git", "--git-dir=" + gitDir.toAbsolutePath(), "archive", "--format=tar", "HEAD^{commit}"));
+        builder.command().addAll(List.of("git", "--git-dir=" + gitDir.toAbsolutePath()));
+        builder.command().addAll(List.of(arguments));
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         builder.environment()
@@ -144,6 +175,11 @@ final class GitRepository {
 
         CompletableFuture.delayedExecutor(timeLimit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(git.toHandle()::destroyForcibly);
+        return git;
+    }
+
+    private static void readArchive(Process git, SourceFiles sources, Duration timeLimit)
+            throws IOException, RejectedSubmissionException {
         try (InputStream archive = new BufferedInputStream(git.getInputStream())) {
             archive.mark(1);
             if (archive.read() < 0) {

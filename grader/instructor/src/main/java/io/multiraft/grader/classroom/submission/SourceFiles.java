@@ -24,7 +24,17 @@ final class SourceFiles {
 
     private final SortedMap<String, byte[]> contents = new TreeMap<>();
     private final List<Text> problems = new ArrayList<>();
+    private final List<Text> remarks = new ArrayList<>();
     private long totalBytes;
+
+    /** What the instructor should know, although all files were read. */
+    List<Text> remarks() {
+        return Collections.unmodifiableList(remarks);
+    }
+
+    void addRemark(Text remark) {
+        remarks.add(remark);
+    }
 
     /** Why archives within the submission were not read, one line each. */
     List<Text> problems() {

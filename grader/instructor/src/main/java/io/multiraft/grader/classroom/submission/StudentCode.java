@@ -79,6 +79,7 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
         }
         requireValidNames(code);
         List<Text> remarks = new ArrayList<>(finder.remarks());
+        remarks.addAll(sources.remarks());
         sources.problems().stream()
                 .limit(3)
                 .map(problem -> problem.withStrings(UntrustedText::printable))
@@ -162,6 +163,11 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
 
     /** A hash of all paths and contents. */
     public String hash() {
+        return hash(files);
+    }
+
+    /** The {@link #hash()} of the code that consists of {@code files}. */
+    public static String hash(SortedMap<String, byte[]> files) {
         Hasher hasher = Hashing.sha256().newHasher();
         files.forEach((path, content) -> hasher.putString(path + "\n" + content.length + "\n", StandardCharsets.UTF_8)
                 .putBytes(content));

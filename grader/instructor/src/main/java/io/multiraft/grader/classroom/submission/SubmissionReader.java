@@ -69,6 +69,13 @@ final class SubmissionReader {
         } else {
             readArchives(folder, content.archives, sources);
         }
+        content.repositories.stream()
+                .limit(1)
+                .filter(repository -> !repository.toString().contains(REPLACEMENT_CHARACTER))
+                .map(GitRepository::unmergedBranches)
+                .filter(branches -> !branches.isEmpty())
+                .forEach(branches ->
+                        sources.addRemark(Text.of("feedback.unmerged-branches", String.join(", ", branches))));
     }
 
     /** A jar is opened only if it is all there is. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
@@ -19,26 +19,30 @@ import java.util.stream.Collectors;
 
 /** Who gets a row in the grade table, and under which name the results folder has each of their results. */
 final class ClassMembers {
-    private final Optional<StudentIndex> index;
+    private final boolean isStrict;
+    private final Map<String, Optional<StudentIndex>> indexes = new HashMap<>();
     private final Set<String> rosterKeys = new HashSet<>();
 
     /** The name of the submission by lab, by the key of the row. */
     private final Map<String, Map<String, String>> submissions = new LinkedHashMap<>();
 
-    ClassMembers(ResultFolder folder, Optional<Roster> roster, List<String> labs) {
-        index = roster.map(StudentIndex::new);
+    /** {@code isStrict} says whether an unknown name in the rules is a mistake, or is skipped. */
+    ClassMembers(Term term, boolean isStrict) {
+        this.isStrict = isStrict;
+        Optional<Roster> roster = term.roster();
         roster.ifPresent(each -> each.students().forEach(student -> submissions.put(student.key(), new HashMap<>())));
         rosterKeys.addAll(submissions.keySet());
         Map<String, Map<String, String>> others = new TreeMap<>();
-        for (String lab : labs) {
+        for (String lab : term.labs().keySet()) {
+            indexes.put(lab, term.rosterOf(lab).map(StudentIndex::new));
             Map<Boolean, List<String>> names =
-                    folder.submissionNames(lab).stream().collect(Collectors.partitioningBy(rosterKeys::contains));
+                    term.lab(lab).submissions().stream().collect(Collectors.partitioningBy(rosterKeys::contains));
             names.get(true).forEach(name -> submissions.get(name).put(lab, name));
             Map<String, Long> claims = names.get(false).stream()
-                    .flatMap(name -> studentsIn(name).stream())
+                    .flatMap(name -> studentsIn(name, lab).stream())
                     .collect(Collectors.groupingBy(key -> key, Collectors.counting()));
             for (String name : names.get(false)) {
-                List<String> keys = studentsIn(name);
+                List<String> keys = studentsIn(name, lab);
                 if (!keys.isEmpty()
                         && keys.stream()
                                 .allMatch(key -> claims.get(key) == 1
@@ -53,9 +57,10 @@ final class ClassMembers {
     }
 
     /** The students that the name of a submission mentions which was graded before there was a roster. */
-    private List<String> studentsIn(String submission) {
-        return index.map(each -> Intake.ownersOf(submission, each)).orElse(List.of()).stream()
+    private List<String> studentsIn(String submission, String lab) {
+        return indexes.get(lab).map(each -> Intake.ownersOf(submission, each)).orElse(List.of()).stream()
                 .map(Student::key)
+                .filter(rosterKeys::contains)
                 .toList();
     }
 
@@ -66,7 +71,7 @@ final class ClassMembers {
 
     /** Whether there is a roster, and {@code key} is not on it. */
     boolean isStranger(String key) {
-        return index.isPresent() && !rosterKeys.contains(key);
+        return !rosterKeys.isEmpty() && !rosterKeys.contains(key);
     }
 
     /** The name of the submission of the row {@code key} for {@code lab}; empty if there is none. */
@@ -75,11 +80,12 @@ final class ClassMembers {
     }
 
     /**
-     * The rows that the rules mean by {@code who}: a submission, a student or a team.
+     * The rows that the rules mean by {@code who}: a submission, a student, or a team of {@code lab}.
      *
      * @throws IllegalArgumentException if there are none
      */
-    List<String> named(String who) {
+    List<String> named(String who, String lab) {
+        Optional<StudentIndex> index = indexes.get(lab);
         if (submissions.containsKey(who)) {
             return List.of(who);
         }
@@ -91,12 +97,26 @@ final class ClassMembers {
                     .filter(key -> submissions.get(key).containsValue(who))
                     .toList();
         }
-        if (keys.isEmpty()) {
+        if (keys.isEmpty() && isStrict) {
             throw new IllegalArgumentException("the rules contain the "
                     + (index.isPresent() ? "student " : "submission ")
-                    + who + ", " + (index.isPresent() ? "who is not in the roster" : "which does not exist")
+                    + who + ", " + (index.isPresent() ? "who is not in the roster of " + lab : "which does not exist")
                     + index.map(each -> each.suggestion(who)).orElseGet(() -> Names.suggestion(who, keys().stream())));
         }
         return keys;
+    }
+
+    /** The entries of one section of the rules for {@code lab}, by the keys of the rows. */
+    <T> Map<String, T> byRow(String section, String lab, Map<String, Map<String, T>> byLab) {
+        Map<String, T> byRow = new HashMap<>();
+        byLab.getOrDefault(lab, Map.of()).forEach((who, value) -> {
+            for (String key : named(who, lab)) {
+                if (byRow.put(key, value) != null) {
+                    throw new IllegalArgumentException(
+                            "[" + section + "." + lab + "] has two entries for " + key + "; keep one of them");
+                }
+            }
+        });
+        return byRow;
     }
 }

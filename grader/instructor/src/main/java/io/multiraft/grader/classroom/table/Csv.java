@@ -21,10 +21,10 @@ public final class Csv {
 
     /**
      * Escapes the text of a cell. A text that begins like a formula is prefixed with an apostrophe, because
-     * spreadsheets would otherwise execute it. Numbers stay as they are.
+     * spreadsheets would otherwise execute it. Numbers and a single dash stay as they are.
      */
     private static String cell(String text) {
-        boolean formula = text.matches("(?s)[=+\\-@\\t\\r].*") && !text.matches("-?\\d+(\\.\\d+)?");
+        boolean formula = text.matches("(?s)[=+\\-@\\t\\r].*") && !text.matches("-|-?\\d+(\\.\\d+)?");
         // A spreadsheet that expects semicolons or tabs as separators begins a new cell after them. It then does not
         // recognize the quotes around this cell, so it also begins one after a line break.
         String safe = (formula ? "'" + text : text).replaceAll("[;\\t\\r\\n](?=\"*+[=+\\-@])", "$0'");

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.LabFacts;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
@@ -20,10 +24,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
 final class GradeCalculation {
-    private final ResultFolder folder;
+    private final Term term;
+    private final boolean isStrict;
     private final GradingRules rules;
     private final Optional<Roster> roster;
     private final List<String> labs;
@@ -31,20 +37,26 @@ final class GradeCalculation {
     private final List<String> notes = new ArrayList<>();
     private final Map<String, Double> freeDays = new HashMap<>();
     private final Map<String, Map<String, LabGrade>> grades = new LinkedHashMap<>();
+    private final Map<String, Map<String, Choice>> choices = new HashMap<>();
     private final List<SubmissionResult> results = new ArrayList<>();
     private boolean isAnybodyLate;
 
-    GradeCalculation(ResultFolder folder, GradingRules rules) {
-        this.folder = folder;
+    GradeCalculation(Term term, GradingRules rules, boolean isStrict) {
+        this.term = term;
         this.rules = rules;
-        this.roster = folder.roster();
-        this.labs = folder.labs();
-        this.members = new ClassMembers(folder, roster, labs);
+        this.isStrict = isStrict;
+        this.roster = term.roster();
+        this.labs = List.copyOf(term.labs().keySet());
+        this.members = new ClassMembers(term, isStrict);
     }
 
     GradeTable table() {
         checkRules();
-        members.keys().forEach(key -> grades.put(key, new LinkedHashMap<>()));
+        for (String key : members.keys()) {
+            grades.put(key, new LinkedHashMap<>());
+            choices.put(key, new HashMap<>());
+            freeDays.put(key, rules.late().freeDays());
+        }
         labs.forEach(this::addLab);
         if (!isAnybodyLate && !rules.late().equals(GradingRules.LateRule.NONE)) {
             notes.add("[late] has no effect, because no submission is late by [deadlines] or [days-late]");
@@ -61,48 +73,86 @@ final class GradeCalculation {
                         row.getKey(),
                         Optional.ofNullable(students.get(row.getKey())),
                         row.getValue(),
+                        choices.get(row.getKey()),
                         total(row.getValue())))
                 .toList();
         return new GradeTable(
-                roster,
-                labs,
+                term,
                 rows,
                 StepStatistics.of(results),
                 notes.stream().map(UntrustedText::printable).toList());
     }
 
     private void addLab(String lab) {
-        Map<String, SubmissionResult> byRow = new LinkedHashMap<>();
-        for (String key : members.keys()) {
-            // without a roster, a result also counts if only the list of another lab has its name
-            members.submission(key, lab)
-                    .or(() -> roster.isEmpty() ? Optional.of(key) : Optional.empty())
-                    .flatMap(name -> folder.result(lab, name))
-                    .ifPresent(result -> byRow.put(key, result));
-        }
+        Lateness lateness = new Lateness(lab, rules, members, notes);
+        Map<String, SubmissionResult> byRow = choose(lab, lateness);
         Set<String> teams = new HashSet<>();
         byRow.values().stream()
                 .filter(result -> result.team().map(teams::add).orElse(true))
                 .forEach(results::add);
         long max =
                 byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
-        Lateness lateness = new Lateness(lab, rules, members, notes);
         Map<String, List<Correction>> corrections = corrections(lab);
+        Map<String, Text> excuses = excuses(lab);
         for (String key : members.keys()) {
-            Optional<SubmissionResult> result = Optional.ofNullable(byRow.get(key));
-            LabGrade grade = result.map(each -> graded(each, key)).orElseGet(() -> withoutResult(key, lab, max));
-            Lateness.Delay delay = lateness.of(key, result);
-            double freeDaysUsed = Math.min(
-                    delay.days(), freeDays.getOrDefault(key, rules.late().freeDays()));
-            freeDays.put(key, freeDays.getOrDefault(key, rules.late().freeDays()) - freeDaysUsed);
-            grades.get(key)
-                    .put(
-                            lab,
-                            grade.late(delay, rules.late(), freeDaysUsed)
-                                    .corrected(corrections.getOrDefault(key, List.of())));
+            LabGrade grade = byRow.containsKey(key) ? graded(byRow.get(key), key) : withoutResult(key, lab, max);
+            if (excuses.containsKey(key)) {
+                lateness.skip(key, "the student is excused");
+                grade = LabGrade.withoutResult(excuses.get(key), max, LabGrade.State.EXCUSED);
+            } else {
+                grade = afterLateness(grade, key, lab, lateness).corrected(corrections.getOrDefault(key, List.of()));
+            }
+            grades.get(key).put(lab, grade);
         }
+        Sets.intersection(excuses.keySet(), corrections.keySet())
+                .forEach(key -> notes.add(
+                        lab + ": the correction for " + key + " has no effect, because the student is excused"));
         isAnybodyLate |= lateness.finish();
         addNotes(lab, byRow.values());
+    }
+
+    /** Chooses the attempt of each row, and returns the results that exist. */
+    private Map<String, SubmissionResult> choose(String lab, Lateness lateness) {
+        Map<String, SubmissionResult> byRow = new LinkedHashMap<>();
+        for (String key : members.keys()) {
+            members.submission(key, lab).ifPresent(name -> {
+                Choice choice = new Choice(
+                        term.lab(lab),
+                        name,
+                        (arrival, last) ->
+                                rules.late().leavesPoints(lateness.days(key, arrival, last), freeDays.get(key)));
+                choices.get(key).put(lab, choice);
+                choice.result().ifPresent(result -> byRow.put(key, result));
+            });
+        }
+        return byRow;
+    }
+
+    /** A lab without points uses no free days. One that is not graded yet holds them. */
+    private LabGrade afterLateness(LabGrade grade, String key, String lab, Lateness lateness) {
+        if (!choices.get(key).containsKey(lab)) {
+            lateness.skip(key, "there is no result");
+            return grade;
+        }
+        Lateness.Delay delay = lateness.of(key, choices.get(key).get(lab));
+        double left = freeDays.get(key);
+        boolean hasPoints =
+                (grade.points() > 0 || grade.isPending()) && rules.late().leavesPoints(delay.days(), left);
+        double used = hasPoints ? Math.min(delay.days(), left) : 0;
+        freeDays.put(key, left - used);
+        return grade.late(delay, rules.late(), used);
+    }
+
+    private Map<String, Text> excuses(String lab) {
+        Map<String, Text> byRow = new TreeMap<>();
+        term.lab(lab)
+                .roster()
+                .ifPresent(own -> GradeColumn.ofLab(lab, own)
+                        .ifPresent(column -> column.excusedIn(own)
+                                .forEach(key -> byRow.put(key, Text.of("feedback.excused-by-platform")))));
+        members.byRow("excused", lab, rules.excused())
+                .forEach((key, why) -> byRow.put(key, Text.of("feedback.excused", why)));
+        return byRow;
     }
 
     private LabGrade graded(SubmissionResult result, String key) {
@@ -117,18 +167,18 @@ final class GradeCalculation {
 
     private LabGrade withoutResult(String key, String lab, long max) {
         return members.submission(key, lab).isPresent()
-                ? LabGrade.withoutResult(Text.of("feedback.not-graded-yet"), max, false)
+                ? LabGrade.withoutResult(Text.of("feedback.not-graded-yet"), max, LabGrade.State.NOT_GRADED_YET)
                 : LabGrade.withoutResult(
                         roster.isPresent() ? Text.of("feedback.nothing-handed-in") : Text.of("feedback.not-handed-in"),
                         max,
-                        true);
+                        LabGrade.State.FINAL);
     }
 
     private Map<String, List<Correction>> corrections(String lab) {
         Map<String, List<Correction>> byRow = new HashMap<>();
         for (Correction correction : rules.corrections()) {
             if (correction.lab().equals(lab)) {
-                members.named(correction.submission())
+                members.named(correction.submission(), lab)
                         .forEach(key -> byRow.computeIfAbsent(key, any -> new ArrayList<>())
                                 .add(correction));
             }
@@ -138,7 +188,7 @@ final class GradeCalculation {
 
     private void addNotes(String lab, Collection<SubmissionResult> all) {
         List<String> open = members.keys().stream()
-                .filter(key -> !grades.get(key).get(lab).isFinal())
+                .filter(key -> grades.get(key).get(lab).isPending())
                 .toList();
         if (!open.isEmpty()) {
             notes.add(lab + " is not graded yet for " + Lateness.some(open) + "; enter ./lab class grade again");
@@ -153,33 +203,43 @@ final class GradeCalculation {
                     "the results of " + lab + " come from different seeds, options or versions of the grader; to grade"
                             + " all alike, enter ./lab class grade with --change-settings");
         }
-        folder.state(lab)
-                .ifPresent(state -> state.strays().forEach((download, strays) -> {
-                    List<String> files = strays.stream()
-                            .filter(file -> !state.assigned().containsKey(file))
-                            .toList();
-                    if (!files.isEmpty()) {
-                        notes.add(lab + ": these files in " + download + " belong to nobody, and are not graded: "
-                                + Lateness.some(files));
-                    }
-                }));
+        term.lab(lab).facts().strays().stream()
+                .collect(Collectors.groupingBy(
+                        LabFacts.Stray::download,
+                        TreeMap::new,
+                        Collectors.mapping(LabFacts.Stray::name, Collectors.toList())))
+                .forEach((download, files) -> notes.add(lab + ": these files in " + Download.shortName(download)
+                        + " belong to nobody, and are not graded: " + Lateness.some(files)));
+        if (all.stream()
+                .flatMap(result -> result.arrival().translatableRemarks().stream())
+                .anyMatch(remark -> remark.key().equals("feedback.group-without-team"))) {
+            notes.add(lab
+                    + ": some files are named like those of groups, but count for one student each; if students work in"
+                    + " teams, grade again with a roster that has a column Team");
+        }
     }
 
     private double total(Map<String, LabGrade> byLab) {
         double sum = 0;
         double weights = 0;
         for (Map.Entry<String, LabGrade> grade : byLab.entrySet()) {
-            double weight = rules.weight(grade.getKey());
+            double weight = grade.getValue().state() == LabGrade.State.EXCUSED ? 0 : rules.weight(grade.getKey());
+            if (weight > 0 && grade.getValue().isPending()) {
+                return Double.NaN;
+            }
             sum += weight * grade.getValue().fractionOfMax();
             weights += weight;
         }
-        return weights == 0 ? 0 : 100 * sum / weights;
+        if (weights == 0) {
+            return byLab.keySet().stream().allMatch(lab -> rules.weight(lab) == 0) ? 0 : Double.NaN;
+        }
+        return 100 * sum / weights;
     }
 
     /** Rejects missing weights, and notes the entries for labs without results. */
     private void checkRules() {
         for (String lab : labs) {
-            if (!rules.weights().isEmpty() && !rules.weights().containsKey(lab)) {
+            if (isStrict && !rules.weights().isEmpty() && !rules.weights().containsKey(lab)) {
                 throw new IllegalArgumentException(
                         "the rules contain no weight for " + lab + "; use 0 if it does not count");
             }
@@ -191,6 +251,7 @@ final class GradeCalculation {
         rules.deadlines().keySet().forEach(lab -> add.accept(lab, "its deadline"));
         rules.extensions().keySet().forEach(lab -> add.accept(lab, "[extensions." + lab + "]"));
         rules.daysLate().keySet().forEach(lab -> add.accept(lab, "[days-late." + lab + "]"));
+        rules.excused().keySet().forEach(lab -> add.accept(lab, "[excused." + lab + "]"));
         rules.corrections().forEach(each -> add.accept(each.lab(), "the correction for " + each.submission()));
         labs.forEach(unused::remove);
         unused.forEach((lab, entries) ->

@@ -1,41 +1,101 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The grades of a class.
  *
- * @param labs labs with results, sorted by name
+ * @param term the facts from which the grades follow
  * @param rows one for each student of the roster, and one for each other submission
  * @param steps how many submissions have completed each step, and why others have not
  * @param notes what the instructor should know, for example about rules without an effect
  */
-public record GradeTable(
-        Optional<Roster> roster, List<String> labs, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
+public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
 
     /**
      * The grades of one student, or of one submission that belongs to nobody in a roster.
      *
      * @param name the key of the student, or the name of the submission
      * @param grades by lab
-     * @param total weighted average of the labs, in percent of the possible points
+     * @param choices by lab, where something was handed in
+     * @param total weighted average of the labs that are not excused, in percent of the possible points; NaN if there is none
      */
-    public record Row(String name, Optional<Student> student, Map<String, LabGrade> grades, double total) {}
+    public record Row(
+            String name,
+            Optional<Student> student,
+            Map<String, LabGrade> grades,
+            Map<String, Choice> choices,
+            double total) {
+        /** The total as a cell of a table; empty while a lab is not graded, or if all are excused. */
+        public String totalText() {
+            return Double.isNaN(total) ? "" : Numbers.text(total);
+        }
+
+        /** The key and the name, for messages. */
+        public String who() {
+            return student.map(Student::toString).orElse(UntrustedText.printable(name));
+        }
+    }
 
     /**
-     * Creates the table of the results in {@code folder}.
+     * Computes the grades.
      *
-     * @throws IllegalArgumentException if there are no results, or if the rules name an unknown student or team, or
-     *     lack a weight
+     * @throws IllegalArgumentException if the rules name an unknown student or team, or lack a weight
      */
-    public static GradeTable of(ResultFolder folder, GradingRules rules) {
-        return new GradeCalculation(folder, rules).table();
+    public static GradeTable of(Term term, GradingRules rules) {
+        return new GradeCalculation(term, rules, true).table();
+    }
+
+    /** The same with rules that do not fit the class yet: unknown names are skipped, and weights may be missing. */
+    public static GradeTable provisional(Term term, GradingRules rules) {
+        return new GradeCalculation(term, rules, false).table();
+    }
+
+    /** Who is in the class today. */
+    public Optional<Roster> roster() {
+        return term.roster();
+    }
+
+    /** The labs that have been graded, sorted by name. */
+    public List<String> labs() {
+        return List.copyOf(term.labs().keySet());
+    }
+
+    /** What counts in {@code lab}, by the name of the submission. */
+    public SortedMap<String, Choice> choices(String lab) {
+        SortedMap<String, Choice> all = new TreeMap<>();
+        rows.stream()
+                .flatMap(row -> Stream.ofNullable(row.choices().get(lab)))
+                .forEach(choice -> all.putIfAbsent(choice.submission(), choice));
+        return all;
+    }
+
+    /** The rows that an instructor means by {@code who}: a submission, a student, or a team of {@code lab}. */
+    public List<Row> named(String who, String lab) {
+        List<String> keys =
+                new ClassMembers(term, false).named(who, term.lab(lab).name());
+        return rows.stream().filter(row -> keys.contains(row.name())).toList();
+    }
+
+    /** The most similar key or name as {@code " (did you mean …?)"}, or an empty text. */
+    public String suggestion(String who) {
+        return Names.suggestion(
+                who,
+                rows.stream()
+                        .flatMap(row ->
+                                Stream.concat(Stream.of(row.name()), row.student().map(Student::name).stream())));
     }
 
     /** The points that can be earned in {@code lab}. */

@@ -1,84 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.math.BigDecimal;
+import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.dhatim.fastexcel.Workbook;
-import org.dhatim.fastexcel.Worksheet;
 
-/** The roster with the grades, for a learning platform or a spreadsheet. */
+/**
+ * The CSV file that a learning platform imports. It has the columns by which the platform finds a student, and the
+ * grades that were asked for. The import would set any other column back to the day of the roster.
+ */
 public final class Gradebook {
-    private static final String END_OF_BRIGHTSPACE = "End-of-Line Indicator";
+    static final String END_OF_BRIGHTSPACE = "End-of-Line Indicator";
 
-    /** Blackboard, Brightspace and Moodle mark the columns with grades in their titles. */
-    private static final Pattern GRADE_TITLE = Pattern.compile(
-            ".*(\\[Total Pts|Points Grade|Grade (Symbol|Numerator|Denominator)|\\((Real|Percentage|Letter)\\)).*");
+    /** {@code pointsPossible} is the cell in the second row of Canvas's format. */
+    private record Column(String title, String pointsPossible, Function<Student, String> cell) {}
 
-    private static final Pattern MAX_IN_TITLE = Pattern.compile("(?:Total Pts: |MaxPoints:)(\\d+(?:\\.\\d+)?)");
+    private final GradeTable table;
+    private final GradebookRequest request;
+    private final Consumer<String> notes;
+    private final List<String> labs;
+    private final Roster roster;
+    private final Optional<MoodleWorksheet> worksheet;
+    private final boolean isCanvas;
+    private final Map<String, Row> rows;
+
+    private Gradebook(GradeTable table, GradebookRequest request, Consumer<String> notes) {
+        this.table = table;
+        this.request = request;
+        this.notes = note -> notes.accept(UntrustedText.printable(note));
+        labs = request.labs(table.term());
+        roster = request.roster(table.term(), labs);
+        worksheet = roster.worksheet();
+        isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
+        rows = Maps.uniqueIndex(table.rows(), Row::name);
+    }
 
     /**
-     * A column.
+     * The text of the file.
      *
-     * @param pointsPossible its cell in the second row of Canvas's format
-     * @param cell a text, a number, or null if the cell is empty
+     * @param notes receives what was chosen, and what was left out
+     * @throws IllegalArgumentException if there is no roster, or if the request is not clear
      */
-    private record Column(String title, String pointsPossible, Function<Row, Object> cell) {}
+    public static String csv(GradeTable table, GradebookRequest request, Consumer<String> notes) {
+        return Csv.file(new Gradebook(table, request, notes).lines());
+    }
 
-    private Gradebook() {}
-
-    /**
-     * A CSV file that a platform imports. A column of the roster that is named like a lab gets the points of that lab.
-     * Other columns with grades are left out, because the import would set them back to the day of the roster.
-     *
-     * @param notes receives what the instructor should know
-     * @throws IllegalArgumentException if there is no roster
-     */
-    public static String csv(GradeTable table, Consumer<String> notes) {
-        Roster roster = table.roster()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "a gradebook needs a roster; enter ./lab class grade again with --roster FILE"));
-        boolean isBrightspace = roster.header().contains(END_OF_BRIGHTSPACE);
-        boolean isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
-        List<Column> columns = new ArrayList<>();
-        List<String> remaining = new ArrayList<>(table.labs());
-        for (int i = 0; i < roster.header().size(); i++) {
-            String title = roster.header().get(i);
-            String possible = roster.pointsPossible().isEmpty() || i == 0
-                    ? ""
-                    : roster.pointsPossible().get(i);
-            Optional<String> lab = remaining.stream()
-                    .filter(each -> isColumnOf(each, title, table))
-                    .findFirst();
-            if (lab.isPresent()) {
-                remaining.remove(lab.get());
-                columns.add(filled(table, lab.get(), title, maxOfColumn(roster, title, possible), notes));
-            } else if (possible.isEmpty()
-                    && !GRADE_TITLE.matcher(title).matches()
-                    && !title.equals(END_OF_BRIGHTSPACE)) {
-                columns.add(ofRoster(title, i));
-            }
-        }
-        remaining.forEach(
-                lab -> columns.add(filled(table, lab, isBrightspace ? lab + " Points Grade" : lab, "", notes)));
-        if (isBrightspace) {
-            columns.add(new Column(END_OF_BRIGHTSPACE, "", row -> "#"));
-        } else if (!isCanvas) { // Canvas would take it for another assignment
-            columns.add(new Column("total", "", Gradebook::total));
-        }
+    private List<List<String>> lines() {
+        List<Column> columns = columns();
         List<List<String>> lines = new ArrayList<>();
         lines.add(columns.stream().map(Column::title).toList());
         if (isCanvas) {
@@ -87,105 +72,141 @@ public final class Gradebook {
                             columns.stream().skip(1).map(Column::pointsPossible))
                     .toList());
         }
-        table.rows().stream()
-                .filter(row -> row.student().isPresent())
-                .forEach(row -> lines.add(columns.stream()
-                        .map(column -> text(column.cell().apply(row)))
+        students()
+                .forEach(student -> lines.add(columns.stream()
+                        .map(column -> column.cell().apply(student))
                         .toList()));
-        return Csv.file(lines);
+        return lines;
     }
 
-    /** Titles such as {@code Lab 1 (4711)} and {@code Lab 1: Raft}, and the column of Moodle's grading worksheet. */
-    private static boolean isColumnOf(String lab, String title, GradeTable table) {
-        Pattern named = Pattern.compile(
-                "(?i)(Assignment: )?(lab|实验) ?0?" + lab.substring("lab".length()) + "(?![\\d.\\p{Alpha}]).*");
-        List<String> header = table.roster().orElseThrow().header();
-        List<String> candidates =
-                header.stream().filter(each -> named.matcher(each).matches()).toList();
-        if (candidates.size() > 1) { // for example, "Lab 1 report" is there, too
-            candidates = candidates.stream()
-                    .filter(each -> each.matches("[^\\d]*\\d+( [(\\[].*| Points Grade.*)?"))
-                    .toList();
+    private List<Column> columns() {
+        List<String> header = roster.header();
+        boolean isBrightspace = header.contains(END_OF_BRIGHTSPACE);
+        boolean isOwnList = !request.isExplicit()
+                && !isCanvas
+                && !isBrightspace
+                && worksheet.isEmpty()
+                && header.stream().noneMatch(roster::hasGradesIn);
+        Set<Integer> kept = new HashSet<>(roster.identifyingColumns());
+        worksheet.ifPresent(each -> kept.add(each.graded())); // Moodle refuses a file without it
+        SortedMap<Integer, Column> byPlace = new TreeMap<>();
+        IntStream.range(0, header.size())
+                .filter(i -> isOwnList || kept.contains(i))
+                .forEach(i -> byPlace.put(
+                        i,
+                        new Column(header.get(i), "", student -> student.cells().get(i))));
+        for (String lab : labs) {
+            GradeColumn target = request.columnOf(lab, roster, notes);
+            byPlace.put(
+                    target.exists() ? header.indexOf(target.title()) : header.size() + labs.indexOf(lab),
+                    filled(lab, target));
         }
-        return (candidates.equals(List.of(title)) && !title.matches("(?i).*(report|quiz|team|group|报告).*"))
-                || (title.equals("Grade")
-                        && header.contains("Maximum Grade")
-                        && table.labs().size() == 1);
-    }
-
-    private static String maxOfColumn(Roster roster, String title, String pointsPossible) {
-        Matcher inTitle = MAX_IN_TITLE.matcher(title);
-        if (title.equals("Grade")) {
-            return roster.students().get(0).cells().get(roster.header().indexOf("Maximum Grade"));
+        List<Column> columns = new ArrayList<>(byPlace.values());
+        if (isBrightspace) {
+            columns.add(new Column(END_OF_BRIGHTSPACE, "", student -> "#"));
+        } else if (isOwnList) {
+            columns.add(
+                    new Column("total", "", student -> rows.get(student.key()).totalText()));
         }
-        return inTitle.find() ? inTitle.group(1) : pointsPossible;
+        return columns;
     }
 
-    /** If the platform's column has another maximum than the lab, the points are scaled. */
-    private static Column filled(GradeTable table, String lab, String title, String possible, Consumer<String> notes) {
+    private List<Student> students() {
+        List<Student> students = new ArrayList<>(roster.students());
+        leaveOut(
+                students,
+                student -> !rows.containsKey(student.key())
+                        || (request.export() == null
+                                && rows.get(student.key()).student().isEmpty()),
+                "they are not in today's roster");
+        Set<String> listed = students.stream()
+                .filter(student -> worksheet.isEmpty()
+                        || !MoodleWorksheet.participant(student).isEmpty())
+                .map(Student::key)
+                .collect(Collectors.toSet());
+        table.roster()
+                .ifPresent(today ->
+                        students.addAll(today.without(roster.byKey().keySet()).students()));
+        leaveOut(
+                students,
+                student -> !listed.contains(student.key()),
+                "the platform's list does not have them; name a newer one with --roster");
+        leaveOut(
+                students,
+                student -> isCanvas
+                        && labs.stream()
+                                .anyMatch(lab -> rows.get(student.key())
+                                        .grades()
+                                        .get(lab)
+                                        .isPending()),
+                "they are not graded yet, and an empty cell would delete a grade in Canvas");
+        return students;
+    }
+
+    private void leaveOut(List<Student> students, Predicate<Student> isLeftOut, String reason) {
+        List<String> keys =
+                students.stream().filter(isLeftOut).map(Student::key).toList();
+        if (students.removeIf(isLeftOut)) {
+            notes.accept("the gradebook leaves out " + Lateness.some(keys) + ", because " + reason);
+        }
+    }
+
+    /** Canvas would take a number in the row "Points Possible" as the new maximum of an existing assignment. */
+    private Column filled(String lab, GradeColumn target) {
         long ownMax = table.max(lab);
-        double max =
-                possible.matches("0*[1-9]\\d*([.,]\\d+)?") ? Double.parseDouble(possible.replace(',', '.')) : ownMax;
-        if (!title.equals(lab)) {
-            notes.accept("the gradebook has " + lab + " in the column " + title
-                    + (max == ownMax ? "" : ", scaled from " + ownMax + " to " + Numbers.exact(max) + " points"));
+        double max = target.max() == 0 ? (double) ownMax : target.max();
+        if (!target.title().equals(lab)
+                || max != ownMax
+                || roster.header().stream().anyMatch(roster::hasGradesIn)) {
+            notes.accept("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
+                    + target.title() + (max == ownMax ? ", out of " : ", scaled from " + ownMax + " to ")
+                    + Numbers.exact(max) + " points");
         }
-        return new Column(title, Numbers.exact(max), row -> {
-            LabGrade grade = row.grades().get(lab);
-            String points =
-                    max == grade.max() ? Numbers.text(grade.points()) : Numbers.exact(grade.fractionOfMax() * max);
-            return grade.isFinal() ? new BigDecimal(points) : null;
+        Set<String> excused = new HashSet<>(target.excusedIn(roster));
+        table.roster()
+                .filter(today -> request.export() == null)
+                .ifPresent(today -> excused.addAll(target.excusedIn(today)));
+        String maxInMoodle = worksheet
+                .map(each -> GradeColumn.writtenMax(each.grade(), roster))
+                .orElse("");
+        double limit = worksheet
+                .flatMap(each -> GradeColumn.ofLab(lab, roster))
+                .map(GradeColumn::max)
+                .filter(each -> each > 0)
+                .orElse(max);
+        if (limit < max) {
+            throw new IllegalArgumentException("--out-of is above the worksheet's maximum of " + maxInMoodle
+                    + "; change it in Moodle, and add --roster with a new worksheet");
+        }
+        return new Column(target.title(), target.exists() ? "" : Numbers.exact(max), student -> {
+            LabGrade grade = rows.get(student.key()).grades().get(lab);
+            if (excused.contains(student.key()) || grade.state() == LabGrade.State.EXCUSED) {
+                return excused(student, lab, grade);
+            }
+            return points(student, grade, max, limit).replace('.', maxInMoodle.matches(".*,\\d+") ? ',' : '.');
         });
     }
 
-    private static Column ofRoster(String title, int index) {
-        return new Column(
-                title,
-                "",
-                row -> row.student().map(student -> student.cells().get(index)).orElse(index == 0 ? row.name() : ""));
-    }
-
-    private static Object total(Row row) {
-        return row.grades().values().stream().allMatch(LabGrade::isFinal)
-                ? new BigDecimal(Numbers.text(row.total()))
-                : null;
-    }
-
-    private static String text(Object cell) {
-        return cell instanceof BigDecimal number ? number.toPlainString() : Objects.toString(cell, "");
-    }
-
-    /** An xlsx file with the roster's columns, the grades and the remarks. All cells but the grades are text. */
-    public static byte[] xlsx(GradeTable table) {
-        List<String> header = table.roster().map(Roster::header).orElse(List.of("submission"));
-        List<Column> columns = new ArrayList<>();
-        IntStream.range(0, header.size())
-                .filter(i ->
-                        !table.labs().contains(header.get(i)) && !header.get(i).matches("total|remarks"))
-                .forEach(i -> columns.add(ofRoster(header.get(i), i)));
-        table.labs().forEach(lab -> columns.add(filled(table, lab, lab, "", note -> {})));
-        columns.add(new Column("total", "", Gradebook::total));
-        columns.add(new Column("remarks", "", TextTable::remarks));
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (Workbook workbook = new Workbook(bytes, "Multi-Raft labs", "1.0")) {
-            Worksheet sheet = workbook.newWorksheet("Grades");
-            sheet.freezePane(0, 1);
-            for (int column = 0; column < columns.size(); column++) {
-                sheet.value(0, column, columns.get(column).title());
-                sheet.style(0, column).bold().set();
-                for (int row = 0; row < table.rows().size(); row++) {
-                    Object cell = columns.get(column).cell().apply(table.rows().get(row));
-                    if (cell instanceof BigDecimal number) {
-                        sheet.value(row + 1, column, number);
-                    } else if (cell != null) {
-                        sheet.value(row + 1, column, cell.toString());
-                        sheet.style(row + 1, column).format("@").set();
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private String excused(Student student, String lab, LabGrade grade) {
+        if (grade.state() != LabGrade.State.EXCUSED) {
+            notes.accept(student + " stays excused from " + lab
+                    + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
+        } else if (!isCanvas) {
+            notes.accept(student + " is excused from " + lab + ", and has an empty cell in the gradebook");
+            return "";
         }
-        return bytes.toByteArray();
+        return LabGrade.EXCUSED;
+    }
+
+    private String points(Student student, LabGrade grade, double max, double limitOfMoodle) {
+        double scaled = grade.fractionOfMax() * max;
+        if (grade.isPending()) {
+            return "";
+        } else if (worksheet.isPresent() && scaled > limitOfMoodle) {
+            notes.accept(student + " gets " + Numbers.exact(limitOfMoodle) + " instead of " + Numbers.exact(scaled)
+                    + " points, because Moodle skips a grade above the maximum");
+            return Numbers.exact(limitOfMoodle);
+        }
+        return max == grade.max() ? grade.text() : Numbers.exact(scaled);
     }
 }

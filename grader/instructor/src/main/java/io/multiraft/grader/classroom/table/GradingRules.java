@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param deadlines by lab
  * @param extensions by lab and then by student
  * @param daysLate how many days late each submission was, by lab and then by student; this overrides a deadline
+ * @param excused why a lab does not count for a student, by lab and then by student
  * @param corrections points that an instructor adds or takes away
  */
 public record GradingRules(
@@ -28,11 +29,12 @@ public record GradingRules(
         Map<String, ZonedDateTime> deadlines,
         Map<String, Map<String, Extension>> extensions,
         Map<String, Map<String, Double>> daysLate,
+        Map<String, Map<String, String>> excused,
         List<Correction> corrections) {
 
     /** The rules that apply if there is no file: all labs count the same, and no points are deducted or added. */
-    public static final GradingRules NONE =
-            new GradingRules(Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), List.of());
+    public static final GradingRules NONE = new GradingRules(
+            Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), Map.of(), List.of());
 
     /**
      * The penalty for late submissions.
@@ -47,6 +49,11 @@ public record GradingRules(
         /** Whether it says what being late costs. */
         boolean isSet() {
             return percentPerDay != null || maxDays != null;
+        }
+
+        /** Whether a submission can still earn points. */
+        boolean leavesPoints(double daysLate, double freeDaysLeft) {
+            return percent(daysLate, Math.min(daysLate, freeDaysLeft)) < 100;
         }
 
         /** The percentage of the points that is lost. */

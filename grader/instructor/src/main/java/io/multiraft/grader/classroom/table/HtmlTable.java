@@ -87,10 +87,10 @@ public final class HtmlTable {
         for (GradeTable.Row row : table.rows()) {
             html.append("<tr><td>")
                     .append(escaped(row.student().map(Student::toString).orElse(row.name())));
-            html.append("<td class=number><b>" + Numbers.text(row.total()) + "</b>");
+            html.append("<td class=number><b>" + row.totalText() + "</b>");
             for (String lab : table.labs()) {
                 LabGrade grade = row.grades().get(lab);
-                html.append("<td class=number>").append(Numbers.text(grade.points()));
+                html.append("<td class=number>").append(grade.text());
                 Map<String, GradeReport.Step> results = stepResults(grade.result());
                 stepsOf(lab, steps).forEach(step -> addStepCell(results.get(step)));
             }

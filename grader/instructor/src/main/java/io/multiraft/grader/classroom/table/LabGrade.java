@@ -20,10 +20,33 @@ import java.util.stream.Stream;
  * @param result what the grader has found; null if there is no result
  * @param points the points that count, after the late penalty and manual corrections; never negative
  * @param max the points that can be earned; 0 if this is not known yet
- * @param isFinal false if the submission still has to be graded
+ * @param state whether {@code points} mean anything
  * @param remarkTexts notes for the grade table, for example about late days and manual corrections
  */
-public record LabGrade(SubmissionResult result, double points, long max, boolean isFinal, List<Text> remarkTexts) {
+public record LabGrade(SubmissionResult result, double points, long max, State state, List<Text> remarkTexts) {
+    /** Stands for an excused student in tables, and in Canvas. */
+    static final String EXCUSED = "EX";
+
+    /** Whether there is a grade. */
+    public enum State {
+        FINAL,
+        NOT_GRADED_YET,
+        EXCUSED
+    }
+
+    /** The grade as a cell of a table. */
+    public String text() {
+        return switch (state) {
+            case FINAL -> Numbers.text(points);
+            case NOT_GRADED_YET -> "";
+            case EXCUSED -> EXCUSED;
+        };
+    }
+
+    /** Whether the submission still has to be graded. */
+    public boolean isPending() {
+        return state == State.NOT_GRADED_YET;
+    }
 
     /** The English words of the remarks. */
     public List<String> remarks() {
@@ -31,8 +54,8 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
     }
 
     /** The grade of somebody without a result, for the given {@code reason}. */
-    static LabGrade withoutResult(Text reason, long max, boolean isFinal) {
-        return new LabGrade(null, 0, max, isFinal, List.of(reason));
+    static LabGrade withoutResult(Text reason, long max, State state) {
+        return new LabGrade(null, 0, max, state, List.of(reason));
     }
 
     /** The points that the grader has given. */
@@ -40,7 +63,7 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
         List<Text> remarks = new ArrayList<>();
         if (result.status() != Status.GRADED) {
             remarks.add(
-                    result.arrival() != null && result.status() == Status.UNREADABLE
+                    result.status() == Status.UNREADABLE
                             ? Text.of(
                                     "feedback.status-with-reason",
                                     result.status().description(),
@@ -51,21 +74,25 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
             remarks.add(Text.of("feedback.graded-again", result.regradeReason()));
         }
         Arrival arrival = result.arrival();
-        if (arrival != null) {
-            if (arrival.team() != null) {
-                remarks.add(Text.of("feedback.team", arrival.team()));
-            }
-            remarks.addAll(arrival.translatableRemarks());
-            stepsHeldBack(result)
-                    .forEach(step -> step.extendsLayer()
-                            .map(Layer::lab)
-                            .filter(earlier -> !arrival.remarks()
-                                    .contains(StudentCode.describeMissing(step, earlier)
-                                            .toString()))
-                            .ifPresent(earlier -> remarks.add(Text.of(
-                                    "feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())))));
+
+        if (arrival.team() != null) {
+            remarks.add(Text.of("feedback.team", arrival.team()));
         }
-        return new LabGrade(result, result.score(), result.max(), result.status() != Status.ERROR, remarks);
+        remarks.addAll(arrival.translatableRemarks());
+        stepsHeldBack(result)
+                .forEach(step -> step.extendsLayer()
+                        .map(Layer::lab)
+                        .filter(earlier -> !arrival.remarks()
+                                .contains(StudentCode.describeMissing(step, earlier)
+                                        .toString()))
+                        .ifPresent(earlier -> remarks.add(Text.of(
+                                "feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())))));
+        return new LabGrade(
+                result,
+                result.score(),
+                result.max(),
+                result.status() == Status.ERROR ? State.NOT_GRADED_YET : State.FINAL,
+                remarks);
     }
 
     /** The steps that were not graded, because the submission's own code of an earlier lab fails. */
@@ -111,7 +138,7 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
                     Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()) + ": "
                             + correction.why()));
         }
-        return new LabGrade(result, Math.max(0, grade.points), max, isFinal, grade.remarkTexts);
+        return new LabGrade(result, Math.max(0, grade.points), max, state, grade.remarkTexts);
     }
 
     /** This grade with other points and one more remark. */
@@ -120,7 +147,7 @@ public record LabGrade(SubmissionResult result, double points, long max, boolean
                 result,
                 newPoints,
                 max,
-                isFinal,
+                state,
                 Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList());
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
 import io.multiraft.grader.text.Text;
@@ -9,10 +9,8 @@ import java.time.LocalDateTime;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Finds out how late each submission for one lab is, and reports the rules that have no effect on this. */
@@ -24,9 +22,7 @@ final class Lateness {
      *
      * @param remark what is known besides the number of days; may be empty
      */
-    record Delay(double days, Text remark) {
-        static final Delay NONE = new Delay(0, Text.EMPTY);
-    }
+    record Delay(double days, Text remark) {}
 
     private final String lab;
     private final GradingRules rules;
@@ -42,41 +38,57 @@ final class Lateness {
         this.lab = lab;
         this.rules = rules;
         this.notes = notes;
-        this.daysLate = byRow("days-late", rules.daysLate(), members);
-        this.extensions = byRow("extensions", rules.extensions(), members);
+        this.daysLate = members.byRow("days-late", lab, rules.daysLate());
+        this.extensions = members.byRow("extensions", lab, rules.extensions());
     }
 
-    private <T> Map<String, T> byRow(String section, Map<String, Map<String, T>> byLab, ClassMembers members) {
-        Map<String, T> byRow = new HashMap<>();
-        byLab.getOrDefault(lab, Map.of()).forEach((who, value) -> {
-            for (String key : members.named(who)) {
-                if (byRow.put(key, value) != null) {
-                    throw new IllegalArgumentException(
-                            "[" + section + "." + lab + "] has two entries for " + key + "; keep one of them");
-                }
-            }
-        });
-        return byRow;
-    }
-
-    /** The delay of the row {@code key}. Call this once for each row. */
-    Delay of(String key, Optional<SubmissionResult> result) {
-        if (result.isEmpty()) {
-            noteIfPresent("days-late", daysLate, key, "there is no result");
-            noteIfPresent("extensions", extensions, key, "there is no result");
-            return Delay.NONE;
+    /** The late days of an attempt of the row {@code key}, whose last attempt has arrived as {@code last}. */
+    double days(String key, Arrival arrival, Arrival last) {
+        if (isEntered(key, arrival, last)) {
+            return daysLate.get(key);
         }
+        return deadline(key) == null || arrival.time() == null ? 0 : days(arrival, deadline(key));
+    }
+
+    /** Days that were entered are those of the last attempt, and of all that are not known to be less late. */
+    private boolean isEntered(String key, Arrival arrival, Arrival last) {
+        boolean hasOwnTime = deadline(key) != null
+                && arrival.time() != null
+                && !arrival.time().equals(last.time());
+        return daysLate.containsKey(key) && !hasOwnTime && (arrival.markedLate() || !last.markedLate());
+    }
+
+    private ZonedDateTime deadline(String key) {
+        ZonedDateTime usual = rules.deadlines().get(lab);
+        return extensions.containsKey(key) ? extended(usual, extensions.get(key)) : usual;
+    }
+
+    /** Notes the entries for a row that cannot be late. */
+    void skip(String key, String reason) {
+        noteIfPresent("days-late", daysLate, key, reason);
+        noteIfPresent("extensions", extensions, key, reason);
+    }
+
+    /** The delay of the attempt that counts for the row {@code key}. Call this once for each row. */
+    Delay of(String key, Choice choice) {
+        Arrival arrival = choice.arrival();
         Delay delay;
-        if (daysLate.containsKey(key)) {
+        if (isEntered(key, arrival, choice.lastArrival())) {
             noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
             delay = new Delay(daysLate.get(key), Text.EMPTY);
-            if (delay.days() == 0 && !isOrSeemsLate(result.get().arrival())) {
+            if (delay.days() == 0 && !isOrSeemsLate(arrival)) {
                 noteIfPresent("days-late", daysLate, key, "it is 0");
+            } else if (choice.isRepeated()
+                    && !rules.late().leavesPoints(delay.days(), rules.late().freeDays())) {
+                notes.add(lab + ": the last attempt of " + key
+                        + " is too late for any points; if an earlier one was in time,"
+                        + " remove the entry in [days-late." + lab
+                        + "], and leave the last one out with --assign FILE=nobody");
             }
         } else {
-            delay = computed(key, result.get().arrival());
+            delay = computed(key, arrival);
         }
-        if (delay.days() > 0) {
+        if (delay.days() > 0 || !choice.tooLate().isEmpty()) {
             late.add(key);
         }
         return delay;
@@ -84,17 +96,15 @@ final class Lateness {
 
     private boolean isOrSeemsLate(Arrival arrival) {
         ZonedDateTime deadline = rules.deadlines().get(lab);
-        return arrival != null
-                && (arrival.markedLate()
-                        || (deadline != null && arrival.time() != null && days(arrival, deadline) > 0));
+        return arrival.markedLate() || (deadline != null && arrival.time() != null && days(arrival, deadline) > 0);
     }
 
     private Delay computed(String key, Arrival arrival) {
         ZonedDateTime usual = rules.deadlines().get(lab);
         Extension extension = extensions.get(key);
-        ZonedDateTime deadline = extension == null ? usual : extended(usual, extension);
-        boolean isMarked = arrival != null && arrival.markedLate();
-        if (deadline == null || arrival == null || arrival.time() == null) {
+        ZonedDateTime deadline = deadline(key);
+        boolean isMarked = arrival.markedLate();
+        if (deadline == null || arrival.time() == null) {
             noteIfPresent(
                     "extensions",
                     extensions,

@@ -70,7 +70,7 @@ final class RulesFile {
 
     GradingRules rules() {
         Value root = new Value(List.of(), parse());
-        keys(root, "weights", "late", "time-zone", "deadlines", "extensions", "days-late", "corrections");
+        keys(root, "weights", "late", "time-zone", "deadlines", "extensions", "days-late", "excused", "corrections");
         if (!root.get("time-zone").isMissing()) {
             timeZone = Optional.of(
                     zone(root.get("time-zone"), root.get("time-zone").node().asText()));
@@ -86,6 +86,7 @@ final class RulesFile {
                 byLab(root.get("deadlines"), this::time),
                 byLab(root.get("extensions"), lab -> table(lab, this::extension)),
                 byLab(root.get("days-late"), lab -> table(lab, this::amount)),
+                byLab(root.get("excused"), lab -> table(lab, this::reason)),
                 corrections(root.get("corrections")));
     }
 
@@ -161,6 +162,13 @@ final class RulesFile {
                     correction, "this correction has no " + key + "; add a line such as: " + key + " = " + example);
         }
         return correction.get(key);
+    }
+
+    private String reason(Value value) {
+        if (!value.node().isTextual() || value.node().asText().isBlank()) {
+            throw mistake(value, "give the reason in quotes, for example: " + value.key() + " = \"ill\"");
+        }
+        return value.node().asText();
     }
 
     private Extension extension(Value value) {

@@ -49,8 +49,8 @@ public final class TextTable {
         List<String> cells = new ArrayList<>(List.of(row.name()));
         table.roster()
                 .ifPresent(roster -> cells.add(row.student().map(Student::name).orElse("")));
-        table.labs().forEach(lab -> cells.add(Numbers.text(row.grades().get(lab).points())));
-        cells.add(Numbers.text(row.total()));
+        table.labs().forEach(lab -> cells.add(row.grades().get(lab).text()));
+        cells.add(row.totalText());
         cells.add(remarks(row));
         return cells;
     }

@@ -5,13 +5,10 @@ import static io.multiraft.grader.testing.SampleFiles.bytes;
 import static io.multiraft.grader.testing.SampleFiles.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.testing.SampleFiles;
@@ -25,6 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -82,7 +80,7 @@ class IntakePropertyTest {
     }
 
     @Property(tries = 150, seed = "1")
-    void eachFileHasOneOwnerOrIsReportedAndEachStudentHasOneRow(
+    void eachFileHasOneOwnerOrIsReportedAndEachStudentIsFoundOrMissing(
             @ForAll("downloads") List<File> download, @ForAll boolean isArchive) throws IOException {
         try (TemporaryFolder temporary = new TemporaryFolder("lab-test-")) {
             Path folder = temporary.path();
@@ -99,15 +97,20 @@ class IntakePropertyTest {
             Roster roster = roster(folder);
             Intake intake;
             try (Download opened = new Download(folder.resolve("download"))) {
-                intake = Intake.byRoster(opened, new StudentIndex(roster), Map.of(), "lab1", folder);
+                intake = Intake.byRoster(
+                        opened,
+                        new StudentIndex(roster),
+                        new Assignments(List.of(), Map.of(), Map.of()),
+                        new UploadReader("download", "lab1", folder));
             }
 
             owners.forEach((path, owner) -> {
                 Predicate<String> holdsFile = name -> path.equals(name) || path.startsWith(name + "/");
                 List<String> places = new ArrayList<>();
-                intake.uploads()
-                        .forEach((student, uploads) ->
-                                uploads.stream().filter(holdsFile).forEach(name -> places.add(student)));
+                intake.groups()
+                        .forEach(group -> group.uploads().stream()
+                                .filter(holdsFile)
+                                .forEach(name -> places.addAll(group.names())));
                 intake.strays().stream()
                         .map(Intake.Stray::name)
                         .filter(holdsFile)
@@ -117,25 +120,9 @@ class IntakePropertyTest {
                     assertThat(places).as(path).containsExactly(owner);
                 }
             });
-            ResultFolder results = new ResultFolder(folder.resolve("results"));
-            results.writeRoster(roster);
-            results.addSubmissions(
-                    "lab1",
-                    intake.handIns().stream()
-                            .flatMap(handIn -> handIn.names().stream())
-                            .toList(),
-                    Map.of());
-            List<GradeTable.Row> rows =
-                    GradeTable.of(results, GradingRules.NONE).rows();
-            assertThat(rows)
-                    .extracting(GradeTable.Row::name)
-                    .isEqualTo(IntStream.range(0, STUDENTS)
-                            .mapToObj(IntakePropertyTest::id)
-                            .toList());
-            assertThat(rows.stream()
-                            .filter(row -> row.grades().get("lab1").remarks().contains("nothing handed in"))
-                            .map(GradeTable.Row::name))
-                    .isEqualTo(intake.missing().stream().map(Student::key).toList());
+            assertThat(Stream.concat(
+                            intake.names().stream(), intake.missing().stream().map(Student::key)))
+                    .containsExactlyInAnyOrderElementsOf(roster.byKey().keySet());
         }
     }
 
@@ -143,6 +130,7 @@ class IntakePropertyTest {
         String rows = IntStream.range(0, STUDENTS)
                 .mapToObj(person -> id(person) + ",u" + (char) ('a' + person) + "," + NAMES.get(person) + "\n")
                 .collect(Collectors.joining());
-        return RosterReader.read(Files.writeString(folder.resolve("roster.csv"), "id,login,name\n" + rows), note -> {});
+        return RosterReader.read(
+                Files.writeString(folder.resolve("roster.csv"), "id,login,name\n" + rows), Map.of(), note -> {});
     }
 }

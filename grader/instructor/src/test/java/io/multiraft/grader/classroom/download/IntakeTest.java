@@ -7,9 +7,9 @@ import static io.multiraft.grader.testing.SampleFiles.zip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.HandIn;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
@@ -69,15 +69,22 @@ class IntakeTest {
         FileAccess.write(folder.resolve("roster.csv"), ROSTER);
         FileAccess.write(folder.resolve("home").resolve(SampleFiles.LAB1 + "Log.java"), "");
         try (Download download = new Download(path)) {
-            StudentIndex index = new StudentIndex(RosterReader.read(folder.resolve("roster.csv"), note -> {}));
-            return Intake.byRoster(download, index, assigned, "lab1", folder.resolve("home"));
+            StudentIndex index =
+                    new StudentIndex(RosterReader.read(folder.resolve("roster.csv"), Map.of(), note -> {}));
+            return Intake.byRoster(
+                    download,
+                    index,
+                    new Assignments(List.of(), assigned, Map.of()),
+                    new UploadReader("download", "lab1", folder.resolve("home")));
         }
     }
 
-    private HandIn only() {
-        List<HandIn> all = read().handIns();
-        assertThat(all).hasSize(1);
-        return all.get(0);
+    private Intake.Group group() {
+        return Iterables.getOnlyElement(read().groups());
+    }
+
+    private HandIn newest() {
+        return Iterables.getLast(group().attempts());
     }
 
     private static String code(HandIn handIn, String type) {
@@ -107,8 +114,8 @@ class IntakeTest {
             """)
     void aFileIsAssignedByIdLoginNameOrTeam(String name, String owners, String time) {
         add(name);
-        HandIn handIn = only();
-        assertThat(String.join(" ", handIn.names())).isEqualTo(owners);
+        HandIn handIn = newest();
+        assertThat(String.join(" ", group().names())).isEqualTo(owners);
         assertThat(handIn.arrival().time()).isEqualTo(time);
         assertThat(code(handIn, "Node")).endsWith(name);
     }
@@ -130,7 +137,7 @@ class IntakeTest {
                 .singleElement()
                 .satisfies(stray -> assertThat(stray.reason()).startsWith(reason));
         assigned.put(name, "dlin");
-        assertThat(only().names()).containsExactly("1001");
+        assertThat(group().names()).containsExactly("1001");
     }
 
     @Test
@@ -150,10 +157,10 @@ class IntakeTest {
             """)
     void theNewerOfTwoAttemptsIsGradedUnlessItIsLeftOut(String older, String newer) {
         add(older, newer);
-        assertThat(code(only(), "Node")).endsWith(newer);
-        assertThat(only().arrival().remarks()).singleElement().asString().startsWith("handed in twice: graded ");
-        assigned.put(only().arrival().file(), Intake.NOBODY);
-        assertThat(code(only(), "Node")).endsWith(older);
+        assertThat(code(newest(), "Node")).endsWith(newer);
+        assertThat(group().attempts()).hasSize(2);
+        assigned.put(newest().arrival().file(), Intake.NOBODY);
+        assertThat(code(newest(), "Node")).endsWith(older);
     }
 
     @Test
@@ -163,28 +170,16 @@ class IntakeTest {
                 zip(Map.of("Node.java", source("Node", "1"), "Log.java", source("Log", "1"))));
         files.put("lindaya_1001_2_Node.java", source("Node", "2"));
         files.put("lindaya_1001_3_Node-1.java", source("Node", "3"));
-        HandIn handIn = only();
+        HandIn handIn = newest();
         assertThat(handIn.code().files()).hasSize(2);
         assertThat(code(handIn, "Node")).endsWith("3");
         assertThat(code(handIn, "Log")).endsWith("1");
     }
 
     @Test
-    void handingInTheSameCodeAgainDoesNotMakeItLate() {
-        files.put("lindaya_1001_1_a.zip", archive("same"));
-        files.put("lindaya_LATE_1001_2_a-1.zip", archive("same"));
-        assertThat(only().arrival().markedLate()).isFalse();
-    }
-
-    @Test
     void aFormatThatCannotBeOpenedIsNamed() {
         files.put("lindaya_1001_2_lab1.rar", bytes("Rar!\u001a\u0007"));
-        assertThat(only().problem()).contains("lindaya_1001_2_lab1.rar", "but rar");
-        add("lindaya_1001_1_lab1.zip");
-        assertThat(only().arrival().remarks())
-                .singleElement()
-                .asString()
-                .startsWith("lindaya_1001_2_lab1.rar was not graded");
+        assertThat(newest().problem().toString()).contains("lindaya_1001_2_lab1.rar", "but rar");
     }
 
     @Test
@@ -206,8 +201,9 @@ class IntakeTest {
                     :email: other@example.edu
                   :created_at: 2027-03-01 23:30:00.123456000 -08:00
                 """));
-        assertThat(read().handIns().stream()
-                        .map(handIn -> handIn.names() + " " + handIn.arrival().time()))
+        assertThat(read().groups().stream()
+                        .map(group -> group.names() + " "
+                                + group.attempts().get(0).arrival().time()))
                 .containsExactly(
                         "[1001, 0020270001] 2027-03-02T07:30:00Z",
                         "[1002] 2027-03-01T09:00:00",
@@ -220,10 +216,10 @@ class IntakeTest {
         byte[] student = zip(Map.of("作业.doc", bytes(""), "附件/lab1.zip", archive("deep")), gbk);
         byte[] section = zip(Map.of("计算机学院-王小明.zip", student, "计算机学院-李华.zip", archive("")), gbk);
         Intake intake = read(Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk)));
-        assertThat(intake.handIns())
-                .extracting(HandIn::names)
+        assertThat(intake.groups())
+                .extracting(Intake.Group::names)
                 .containsExactly(List.of("0020270001"), List.of("0020270002"));
-        assertThat(code(intake.handIns().get(0), "Node")).endsWith("deep");
+        assertThat(code(intake.groups().get(0).attempts().get(0), "Node")).endsWith("deep");
     }
 
     @Test

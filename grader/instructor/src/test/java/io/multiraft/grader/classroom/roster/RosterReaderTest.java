@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.dhatim.fastexcel.Workbook;
@@ -30,7 +31,9 @@ class RosterReaderTest {
 
     private Roster read(String text, String encoding) throws IOException {
         return RosterReader.read(
-                Files.write(folder.resolve("roster.csv"), text.getBytes(Charset.forName(encoding))), notes::add);
+                Files.write(folder.resolve("roster.csv"), text.getBytes(Charset.forName(encoding))),
+                Map.of(),
+                notes::add);
     }
 
     private Roster read(String text) throws IOException {
@@ -110,7 +113,7 @@ class RosterReaderTest {
                 sheet.value(3, 2, number == 1 ? "王小明" : "李华");
             }
         }
-        assertThat(students(RosterReader.read(file, notes::add)))
+        assertThat(students(RosterReader.read(file, Map.of(), notes::add)))
                 .containsExactly("00202700000001 王小明", "00202700000002 李华");
         assertThat(notes).singleElement().asString().contains("the sheet 说明 is left out");
     }

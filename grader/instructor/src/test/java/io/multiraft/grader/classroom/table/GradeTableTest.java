@@ -41,14 +41,14 @@ class GradeTableTest {
 
     private GradeTable table(String rules) throws IOException {
         Path file = Files.writeString(folder.resolve("class.toml"), rules);
-        return GradeTable.of(new ResultFolder(folder), GradingRules.read(file));
+        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file));
     }
 
     @Test
     void withoutRulesAllLabsCountTheSame() {
-        assertThat(TextTable.lines(GradeTable.of(new ResultFolder(folder), GradingRules.NONE)))
+        assertThat(TextTable.lines(GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE)))
                 .contains("王小明         80   100     90")
-                .contains("zoe             0     0      0  lab1: not graded yet; lab2: not handed in");
+                .contains("zoe                   0         lab1: not graded yet; lab2: not handed in");
     }
 
     @Test
@@ -78,7 +78,7 @@ class GradeTableTest {
 
     @Test
     void namesCannotBecomeFormulasOrMarkup() {
-        GradeTable table = GradeTable.of(new ResultFolder(folder), GradingRules.NONE);
+        GradeTable table = GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE);
         assertThat(TextTable.csv(table)).contains("\r\n'=1+1,50,0,25,");
         assertThat(Csv.line(List.of("-3", "-3+1", "@x", "a\"b"))).isEqualTo("-3,'-3+1,'@x,\"a\"\"b\"\r\n");
         assertThat(HtmlTable.page(table)).contains("&lt;img src=x&gt;").doesNotContain("<img");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -29,6 +30,7 @@ class RulesFileTest {
     @TempDir
     private Path folder;
 
+    private final List<String> names = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
     @BeforeEach
@@ -42,7 +44,7 @@ class RulesFileTest {
 
     private void roster(String text) {
         FileAccess.write(folder.resolve("roster.csv"), text);
-        new ResultFolder(folder).writeRoster(RosterReader.read(folder.resolve("roster.csv"), note -> {}));
+        new ResultFolder(folder).writeRoster(RosterReader.read(folder.resolve("roster.csv"), Map.of(), note -> {}));
     }
 
     private void result(String name, String arrival) {
@@ -50,12 +52,13 @@ class RulesFileTest {
                 {"lab": "lab1", "submission": "%s", "status": "graded", "score": 100, "max": 100, "earlier": [],
                  "arrival": {"file": "a.zip", %s, "remarks": []}}
                 """.formatted(name, arrival));
-        new ResultFolder(folder).addSubmissions("lab1", List.of(name), Map.of());
+        names.add(name);
+        Json.write(folder.resolve("lab1/class.json"), Map.of("submissions", names));
     }
 
     private GradeTable table(String rules, String encoding) throws IOException {
         Path file = Files.write(folder.resolve("class.toml"), rules.getBytes(Charset.forName(encoding)));
-        return GradeTable.of(new ResultFolder(folder), GradingRules.read(file));
+        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file));
     }
 
     private GradeTable table(String rules) throws IOException {
@@ -149,26 +152,13 @@ class RulesFileTest {
         GradeTable table = table("");
         assertThat(TextTable.csv(table))
                 .startsWith("\uFEFFstudent,name,lab1,total,remarks\r\n0020270001,王小明,100,100,\r\n");
-        assertThat(Gradebook.csv(table, notes::add))
+        assertThat(Gradebook.csv(table, new GradebookRequest(null, null, null, null), notes::add))
                 .startsWith("\uFEFF学号,姓名,小组,lab1,total\r\n")
                 .contains("0020270002,'=李华,,100,100");
-        try (var workbook = new ReadableWorkbook(new ByteArrayInputStream(Gradebook.xlsx(table)))) {
+        try (var workbook = new ReadableWorkbook(new ByteArrayInputStream(XlsxTable.of(table)))) {
             assertThat(workbook.getFirstSheet().read().get(2).getCells(0, 4).stream()
                             .map(cell -> cell.getType() + " " + cell.getText()))
                     .containsExactly("STRING 0020270002", "STRING =李华", "STRING ", "NUMBER 100");
         }
-    }
-
-    @Test
-    void theGradebookFillsThePlatformsColumnAndLeavesOtherGradesOut() throws IOException {
-        roster(
-                "Student,ID,Section,Quiz (7),Lab 1 (8),Current Score\n  Points Possible,,,5,20,(read only)\nRuiz,1003,A,4,,80\nNew,1009,A,,,\n");
-        new ResultFolder(folder).addSubmissions("lab1", List.of("1009"), Map.of());
-        assertThat(Gradebook.csv(table(LATE + "[days-late.lab1]\n1003 = 1"), notes::add)
-                        .lines())
-                .containsExactly(
-                        "Student,ID,Section,Lab 1 (8)", "    Points Possible,,,20", "Ruiz,1003,A,18", "New,1009,A,");
-        assertThat(notes)
-                .containsExactly("the gradebook has lab1 in the column Lab 1 (8), scaled from 100 to 20 points");
     }
 }

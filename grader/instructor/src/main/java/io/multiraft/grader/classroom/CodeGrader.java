@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.run.Sandbox;
+import java.util.Set;
+import java.util.SortedMap;
+
+/** Runs the tests of one lab on code. */
+public interface CodeGrader {
+    /** A hash that changes with the grader, the tests and their points. */
+    String version();
+
+    /** The points that can be earned. */
+    long maxPoints();
+
+    /** The names of the tests that students must not see. */
+    Set<String> hiddenTests();
+
+    /** Grades the repository that consists of {@code code}. Several threads may call this at the same time. */
+    SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox);
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.roster.Roster;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What the results folder knows about a lab, besides code and results. It contains no grade.
+ *
+ * @param roster the students and teams of this lab; null if submissions are known by the names of their files
+ * @param ownsRoster false if the roster was given for another lab, so that its times and numbers are that lab's
+ * @param attempts in the order in which they were first seen
+ * @param strays the files without an owner that may contain code
+ * @param hiddenTests all tests that were hidden in any grading. A later grader may not know them any more
+ */
+public record LabFacts(
+        LabOptions options,
+        Roster roster,
+        boolean ownsRoster,
+        List<Attempt> attempts,
+        List<Assignment> assignments,
+        List<Stray> strays,
+        Set<String> hiddenTests) {
+    /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */
+    public record Stray(String download, String name, String fingerprint) {}
+
+    public LabFacts {
+        hiddenTests = new TreeSet<>(hiddenTests);
+    }
+
+    /** The facts of a lab that has not been graded. */
+    static LabFacts of(LabOptions options) {
+        return new LabFacts(options, null, false, List.of(), List.of(), List.of(), Set.of());
+    }
+
+    /** These facts with another roster. */
+    public LabFacts with(Roster other, boolean isOwn) {
+        return new LabFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests);
+    }
+
+    LabFacts with(List<Attempt> others) {
+        return new LabFacts(options, roster, ownsRoster, others, assignments, strays, hiddenTests);
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.download.Origin;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.MoodleWorksheet;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The facts of one lab, and what follows from them without the instructor's rules: who has made which attempts. */
+public final class LabRecord {
+    private final String name;
+    private final LabFacts facts;
+    private final LabStore store;
+    private final Set<String> removed;
+    private final Map<String, String> teamsByKey;
+    private final Map<String, List<Student>> teams;
+    private final SortedMap<String, List<Attempt>> attempts = new TreeMap<>();
+
+    /** {@code isRemoved} tells the submissions that the instructor has taken out of the class. */
+    LabRecord(String name, LabFacts facts, LabStore store, Predicate<String> isRemoved) {
+        this.name = name;
+        this.facts = facts;
+        this.store = store;
+        teamsByKey = roster().map(Roster::teamsByKey).orElse(Map.of());
+        teams = roster().map(Roster::teams).orElse(Map.of());
+        facts.attempts()
+                .forEach(attempt -> membersOf(attempt)
+                        .forEach(member -> attempts.computeIfAbsent(member, any -> new ArrayList<>())
+                                .add(attempt)));
+        removed = attempts.keySet().stream().filter(isRemoved).collect(Collectors.toSet());
+        attempts.keySet().removeAll(removed);
+        attempts.replaceAll((member, asSeen) -> AttemptOrder.sorted(asSeen));
+    }
+
+    /** For example {@code lab1}. */
+    public String name() {
+        return name;
+    }
+
+    public LabFacts facts() {
+        return facts;
+    }
+
+    public LabStore store() {
+        return store;
+    }
+
+    /** The students and teams of this lab. */
+    public Optional<Roster> roster() {
+        return Optional.ofNullable(facts.roster());
+    }
+
+    /** This lab with other facts, which are not stored yet. */
+    public LabRecord with(LabFacts other) {
+        return with(other, Set.of());
+    }
+
+    /** The same, with the submissions {@code restored} back in the class. */
+    LabRecord with(LabFacts other, Set<String> restored) {
+        return new LabRecord(name, other, store, Sets.difference(removed, restored)::contains);
+    }
+
+    /** The names of all who have an attempt, sorted. */
+    public Set<String> submissions() {
+        return attempts.keySet();
+    }
+
+    /** The attempts of {@code submission} and its team, the oldest first. */
+    public List<Attempt> attemptsOf(String submission) {
+        return attempts.getOrDefault(submission, List.of());
+    }
+
+    /** The newest file of each submission, by its name. */
+    public Map<String, String> files() {
+        return Maps.transformValues(
+                attempts, all -> Iterables.getLast(all).arrival().file());
+    }
+
+    /** All for whom {@code attempt} counts. */
+    Set<String> membersOf(Attempt attempt) {
+        Origin origin = attempt.origin();
+        if (origin.team() != null && teams.containsKey(origin.team())) {
+            return membersOf(origin.team());
+        }
+        Set<String> members = new TreeSet<>(origin.owners());
+        if (origin.ownership() != Ownership.NAME) {
+            origin.owners().stream()
+                    .filter(teamsByKey::containsKey)
+                    .forEach(owner -> members.addAll(membersOf(teamsByKey.get(owner))));
+        }
+        return members;
+    }
+
+    private Set<String> membersOf(String team) {
+        return teams.get(team).stream().map(Student::key).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The team in the roster, or else all who share {@code attempt}; null for a single student. */
+    String teamOf(Attempt attempt) {
+        Set<String> members = membersOf(attempt);
+        if (members.size() < 2) {
+            return attempt.arrival().team();
+        }
+        return members.stream()
+                .map(teamsByKey::get)
+                .filter(team -> team != null && membersOf(team).equals(members))
+                .findFirst()
+                .orElse(String.join(" + ", members));
+    }
+
+    /** This lab, in which {@code revision} counts for the attempts {@code corrected}. */
+    public LabRecord regraded(Collection<Attempt> corrected, Revision revision) {
+        return with(facts.with(facts.attempts().stream()
+                .map(attempt ->
+                        corrected.stream().anyMatch(each -> each.isSameAs(attempt) && each.sharesOwnerWith(attempt))
+                                        && !attempt.graded().equals(Optional.of(revision))
+                                ? attempt.with(Stream.concat(attempt.revisions().stream(), Stream.of(revision))
+                                        .toList())
+                                : attempt)
+                .toList()));
+    }
+
+    /** Whether Moodle's numbers in the downloads are those of {@code worksheet}; empty if there are none to compare. */
+    public Optional<Boolean> fitsWorksheet(Roster worksheet) {
+        return worksheet.students().stream()
+                .flatMap(student -> attemptsOf(student.key()).stream()
+                        .filter(attempt ->
+                                teamOf(attempt) == null && attempt.origin().team() == null)
+                        .map(attempt -> attempt.origin().label())
+                        .filter(label -> label.platform() == Label.Platform.MOODLE)
+                        .map(label -> label.account().equals(MoodleWorksheet.participant(student))))
+                .reduce(Boolean::logicalOr);
+    }
+
+    /** Whether {@code revision} has to be graded. */
+    public boolean needsGrading(Revision revision) {
+        return store.result(revision)
+                .map(result -> result.needsAnotherRun(facts.options().timeLimitMinutes()))
+                .orElse(true);
+    }
+}

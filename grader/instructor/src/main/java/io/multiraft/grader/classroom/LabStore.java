@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.files.FileAccess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The code of a lab by its hash, and its results by code and settings. Nothing is ever removed. */
+public final class LabStore {
+    /** Keeps the paths of source files within the limit of Windows. */
+    private static final int NAME_LENGTH = 32;
+
+    private final Path folder;
+    private final Map<String, SubmissionResult> results = new ConcurrentHashMap<>();
+
+    /** Where an earlier release has put code, by its hash. */
+    private final Map<String, List<Path>> oldCode = new HashMap<>();
+
+    LabStore(Path folder) {
+        this.folder = folder;
+    }
+
+    /** The result of {@code revision}; empty if it has not been graded. */
+    public Optional<SubmissionResult> result(Revision revision) {
+        return Optional.ofNullable(results.computeIfAbsent(
+                revision.result(),
+                name -> JsonFiles.read(file(revision), SubmissionResult.class).orElse(null)));
+    }
+
+    /** Stores a result. A failure of the grader may be temporary, so it replaces no verdict. */
+    public void add(Revision revision, SubmissionResult result) {
+        if (result.status() != Status.ERROR || !hasVerdict(revision)) {
+            JsonFiles.write(file(revision), result);
+            results.put(revision.result(), result);
+        }
+    }
+
+    /** Whether {@code revision} has a result other than a failure of the grader. */
+    public boolean hasVerdict(Revision revision) {
+        return result(revision)
+                .filter(result -> result.status() != Status.ERROR)
+                .isPresent();
+    }
+
+    private Path file(Revision revision) {
+        return folder.resolve("graded").resolve(revision.result() + ".json");
+    }
+
+    /** The code with this hash; no files if an earlier release has not kept it. */
+    public SortedMap<String, byte[]> code(String hash) {
+        return Stream.concat(Stream.of(codeFolder(hash)), oldCode.getOrDefault(hash, List.of()).stream())
+                .map(LabStore::codeIn)
+                .filter(files -> StudentCode.hash(files).equals(hash))
+                .findFirst()
+                .orElseGet(TreeMap::new);
+    }
+
+    /** The code in a repository, without what editors and compilers leave there. */
+    static SortedMap<String, byte[]> codeIn(Path repository) {
+        SortedMap<String, byte[]> files = FileAccess.readAll(repository);
+        files.keySet().removeIf(path -> !path.matches("(?s)[^/]+/src/main/java/.*/[^./][^/]*\\.(java|proto)"));
+        return files;
+    }
+
+    /** Stores code, as a whole or not at all, and returns its hash. */
+    public String add(SortedMap<String, byte[]> code) {
+        String hash = StudentCode.hash(code);
+        Path target = codeFolder(hash);
+        if (!StudentCode.hash(codeIn(target)).equals(hash)) {
+            Path temporary = target.resolveSibling("." + UUID.randomUUID() + ".tmp");
+            FileAccess.writeAll(temporary, code);
+            FileAccess.deleteFolder(target);
+            FileAccess.runUnchecked(() -> FileAccess.move(temporary, target));
+        }
+        return hash;
+    }
+
+    private Path codeFolder(String hash) {
+        return folder.resolve("code").resolve(hash.substring(0, Math.min(hash.length(), NAME_LENGTH)));
+    }
+
+    /** Makes a result of an earlier release and its code readable, without writing anything. */
+    void addOld(Revision revision, SubmissionResult result, Path sources) {
+        results.put(revision.result(), result);
+        oldCode.computeIfAbsent(revision.code(), any -> new ArrayList<>()).add(sources);
+    }
+
+    /** Stores the code of {@code attempts}, and those of their results that only {@code source} has. */
+    void addAll(LabStore source, List<Attempt> attempts) {
+        attempts.stream()
+                .flatMap(attempt -> attempt.revisions().stream())
+                .distinct()
+                .forEach(revision -> {
+                    add(source.code(revision.code()));
+                    source.result(revision)
+                            .filter(other -> result(revision)
+                                    .map(own -> own.needsAnotherRun(Integer.MAX_VALUE)
+                                            && !other.needsAnotherRun(Integer.MAX_VALUE))
+                                    .orElse(true))
+                            .ifPresent(result -> add(revision, result));
+                });
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import com.google.common.hash.Hashing;
+import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.publish.GraderProgram;
+import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.text.Text;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** Grades code with a {@link GradingProcess}, and turns every way in which that can end into a result. */
+public final class ProcessGrader implements CodeGrader {
+    private final Path home;
+    private final String lab;
+    private final TestCatalogue catalogue = new TestCatalogue();
+    private final List<TestCase> tests;
+    private final String version;
+
+    /** {@code home} is the root of this repository. */
+    public ProcessGrader(Path home, String lab) {
+        this.home = home;
+        this.lab = lab;
+        tests = catalogue.ofLab(lab, "");
+        version = Hashing.sha256()
+                .newHasher()
+                .putString(tests.toString(), StandardCharsets.UTF_8)
+                .putBytes(GraderProgram.hash().asBytes())
+                .hash()
+                .toString()
+                .substring(0, 16);
+    }
+
+    @Override
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public long maxPoints() {
+        return tests.stream().mapToLong(TestCase::points).sum();
+    }
+
+    @Override
+    public Set<String> hiddenTests() {
+        return catalogue.hiddenNames();
+    }
+
+    @Override
+    public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+        Settings settings = options.settings(version);
+        String hash = StudentCode.hash(code);
+        BiFunction<Status, Text, SubmissionResult> withoutPoints = (status, reason) -> SubmissionResult.withoutPoints(
+                lab,
+                status,
+                reason,
+                maxPoints(),
+                hash,
+                settings,
+                status == Status.TIMED_OUT ? options.timeLimitMinutes() : null);
+        GradingProcess.Outcome outcome;
+        try {
+            outcome = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox)
+                    .grade(lab, code, settings);
+        } catch (UncheckedIOException | InvalidPathException e) {
+            return withoutPoints.apply(Status.ERROR, Text.of("feedback.reading-failed", e));
+        }
+        if (outcome.report().isPresent()) {
+            return SubmissionResult.graded(lab, hash, settings, outcome.report().get());
+        } else if (outcome.timedOut()) {
+            return withoutPoints.apply(Status.TIMED_OUT, Text.of("feedback.time-limit-reached"));
+        } else if (outcome.exitCode() != 1) {
+            return withoutPoints.apply(
+                    Status.ERROR,
+                    Text.verbatim("the grader ended with exit code " + outcome.exitCode() + ": " + outcome.messages()));
+        }
+        // drop the lines that begin with "lab: ": they are about this machine, for example its missing sandbox
+        String errors = outcome.messages().replaceAll("(?m)^lab: .*\\R", "");
+        String missing = missingFiles(code.keySet());
+        return missing.isEmpty()
+                ? withoutPoints.apply(Status.DOES_NOT_COMPILE, Text.of("feedback.does-not-compile", errors))
+                : withoutPoints.apply(Status.MISSING_FILES, Text.of("feedback.files-missing", missing, errors));
+    }
+
+    /** Files of the skeleton that are missing are a likely cause of the compiler's errors. */
+    private String missingFiles(Set<String> paths) {
+        String module = Layer.firstOf(lab).module();
+        return SkeletonFolder.fileNames(home.resolve(module)).stream()
+                .filter(name -> !name.endsWith("package-info.java") && !paths.contains(module + "/" + name))
+                .map(name -> name.substring(name.lastIndexOf('/') + 1))
+                .collect(Collectors.joining(", "));
+    }
+}

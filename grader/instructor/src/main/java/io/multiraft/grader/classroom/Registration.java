@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.HandIn;
+import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.download.Origin;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.MoodleWorksheet;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds a download to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
+ * owners are decided anew. Registering a download twice is the same as registering it once.
+ */
+public final class Registration {
+    private final LabRecord lab;
+    private final Intake intake;
+    private final LabOptions options;
+    private final CodeGrader grader;
+    private final Settings settings;
+    private final List<Attempt> attempts;
+
+    /** Those of the {@link #attempts} that this download contains. */
+    private final Set<Attempt> present = Sets.newIdentityHashSet();
+
+    private final Map<String, Student> students;
+    private final Map<String, String> timesInRoster;
+    private final boolean hasWorksheet;
+
+    /** {@code lab} must have the roster with which {@code intake} was read. */
+    public Registration(LabRecord lab, Intake intake, LabOptions options, CodeGrader grader) {
+        this.lab = lab;
+        this.intake = intake;
+        this.options = options;
+        this.grader = grader;
+        settings = options.settings(grader.version());
+        attempts = new ArrayList<>(lab.facts().attempts());
+        students = lab.roster().map(Roster::byKey).orElse(Map.of());
+        timesInRoster = lab.facts().ownsRoster() ? lab.facts().roster().timesOfSubmission() : Map.of();
+        hasWorksheet = lab.roster().flatMap(Roster::worksheet).isPresent();
+    }
+
+    /**
+     * The lab with the download. Nothing is stored.
+     *
+     * @param concernsEverybody whether the settings also apply to those who have no file in the download
+     */
+    public LabRecord result(List<Assignment> decided, boolean concernsEverybody) {
+        intake.groups().forEach(this::add);
+        Map<String, String> owned = new HashMap<>();
+        intake.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
+        List<Attempt> absent =
+                attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
+        attempts.replaceAll(attempt ->
+                present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
+        applySettings(concernsEverybody);
+        LabFacts old = lab.facts();
+        List<Assignment> assignments = Stream.concat(
+                        old.assignments().stream().filter(each -> !decided.contains(each)), decided.stream())
+                .toList();
+        return lab.with(
+                new LabFacts(
+                        options,
+                        old.roster(),
+                        old.ownsRoster(),
+                        attempts,
+                        assignments,
+                        strays(owned),
+                        Sets.union(old.hiddenTests(), grader.hiddenTests())),
+                intake.names());
+    }
+
+    /** A new attempt is placed before the next one of its download, or else after all others. */
+    private void add(Intake.Group group) {
+        attempts.removeIf(old -> old.isUnread()
+                && !present.contains(old)
+                && !Collections.disjoint(old.origin().owners(), group.names())
+                && (old.rejection() == null
+                        || group.uploads().containsAll(old.origin().files().keySet())));
+        Attempt next = null;
+        for (HandIn handIn : Lists.reverse(group.attempts())) {
+            Attempt seen = attemptOf(handIn);
+            List<Attempt> known = attempts.stream()
+                    .filter(old -> old.isSameAs(seen)
+                            && (!present.contains(old)
+                                    || old.arrival()
+                                            .file()
+                                            .equals(seen.arrival().file())))
+                    .toList();
+            int place = known.isEmpty() || isRenewed(known.get(0), seen) ? -1 : attempts.indexOf(known.get(0));
+            Attempt attempt = known.stream().reduce(seen, Registration::repeating);
+            attempts.removeAll(known);
+            if (place < 0) {
+                attempt = attempt.with(seen.origin());
+                place = next == null || !attempts.contains(next) ? attempts.size() : attempts.indexOf(next);
+            }
+            attempts.add(place, attempt);
+            present.add(attempt);
+            next = attempt;
+        }
+    }
+
+    /** Whether the instructor has just chosen the file, or the student has gone back to its earlier content. */
+    private boolean isRenewed(Attempt old, Attempt seen) {
+        if (seen.origin().ownership() == Ownership.INSTRUCTOR && old.origin().ownership() == Ownership.ROSTER) {
+            return true;
+        }
+        return attempts.subList(attempts.indexOf(old) + 1, attempts.size()).stream()
+                .anyMatch(later -> later.origin().download().equals(intake.download())
+                        && later.arrival().file().equals(seen.arrival().file())
+                        && later.sharesOwnerWith(seen)
+                        && !later.isSameAs(seen));
+    }
+
+    /** Code that was accepted is not rejected because the instructor has updated the given code since. */
+    private static Attempt repeating(Attempt seen, Attempt old) {
+        return new Attempt(
+                seen.origin().repeating(old.origin()),
+                seen.arrival().time() == null ? seen.arrival().at(old.arrival().time()) : seen.arrival(),
+                old.code() != null && old.rejection() == null ? null : seen.rejection(),
+                old.revisions().size() >= seen.revisions().size() ? old.revisions() : seen.revisions());
+    }
+
+    private Attempt attemptOf(HandIn handIn) {
+        if (handIn.code() == null) {
+            Status status = handIn.failure() instanceof RejectedSubmissionException rejected
+                    ? Status.valueOf(rejected.reason().name())
+                    : Status.ERROR;
+            return new Attempt(handIn.origin(), handIn.arrival(), rejection(status, handIn.problem()), List.of());
+        }
+        List<String> changed = handIn.code().changedGivenCode();
+        return new Attempt(
+                handIn.origin(),
+                handIn.arrival(),
+                changed.isEmpty()
+                        ? null
+                        : rejection(
+                                Status.CHANGED_GIVEN_CODE,
+                                Text.of("feedback.given-code-changed", String.join(", ", changed))),
+                List.of(Revision.of(handIn.code().hash(), settings, null)));
+    }
+
+    private SubmissionResult rejection(Status status, Text reason) {
+        return SubmissionResult.withoutPoints(lab.name(), status, reason, grader.maxPoints(), null, settings, null);
+    }
+
+    /** A roster has the time of one upload of each student. If another upload has it, the roster is not up to date. */
+    private Attempt withTimeOfRoster(Attempt attempt, List<Attempt> absent) {
+        String owner = attempt.origin().owners().get(0);
+        String time = timesInRoster.get(owner);
+        if (time == null
+                || attempt.arrival().time() != null
+                || absent.stream()
+                        .anyMatch(other -> time.equals(other.arrival().time()) && other.sharesOwnerWith(attempt))) {
+            return attempt;
+        }
+        Label label = attempt.origin().label();
+        boolean isDescribed = !hasWorksheet
+                || (label.platform() == Label.Platform.MOODLE
+                        && (attempt.origin().team() != null
+                                || label.account().equals(MoodleWorksheet.participant(students.get(owner)))));
+        return isDescribed ? attempt.at(time) : attempt;
+    }
+
+    /** Decides about a stored attempt that this download does not yield, although it may have its files. */
+    private Attempt reconsidered(Attempt attempt, Map<String, String> owned) {
+        Origin origin = attempt.origin();
+        if (origin.owners().isEmpty() || attempt.isAssignedOutside(intake.download())) {
+            return attempt;
+        }
+        List<Intake.Stray> strays = intake.strays().stream()
+                .filter(stray -> stray.fingerprint().equals(origin.files().get(stray.name())))
+                .toList();
+        boolean wasRemoved = students.isEmpty() && !lab.submissions().containsAll(origin.owners());
+        if (wasRemoved || strays.stream().anyMatch(Intake.Stray::isLeftOut)) {
+            return attempt.with(origin.ownedBy(Ownership.INSTRUCTOR, List.of()));
+        } else if (origin.owners().stream().noneMatch(students::containsKey)) {
+            return origin.ownership() == Ownership.NAME && !students.isEmpty() ? adopted(attempt) : attempt;
+        }
+        boolean isNobodysNow = !strays.isEmpty() && origin.ownership() == Ownership.ROSTER;
+        return isNobodysNow || owned.entrySet().containsAll(origin.files().entrySet())
+                ? attempt.with(origin.ownedBy(origin.ownership(), List.of()))
+                : attempt;
+    }
+
+    /** What was graded before there was a roster goes to those who own a file of its name now. */
+    private Attempt adopted(Attempt attempt) {
+        List<Intake.Group> owners = intake.groups().stream()
+                .filter(group -> group.uploads().stream()
+                        .anyMatch(upload -> ("/" + upload + "/")
+                                .contains("/" + attempt.arrival().file() + "/")))
+                .toList();
+        return owners.isEmpty()
+                ? attempt
+                : attempt.with(attempt.origin()
+                        .ownedBy(
+                                Ownership.NAME,
+                                owners.size() == 1 ? owners.get(0).names() : List.of()));
+    }
+
+    /** Today's grader applies to all who are in the download, to all with the same code, and to what has no result. */
+    private void applySettings(boolean concernsEverybody) {
+        attempts.replaceAll(attempt -> options.acceptsChangedCode() && attempt.code() != null
+                ? new Attempt(attempt.origin(), attempt.arrival(), null, attempt.revisions())
+                : attempt);
+        Set<String> names = intake.names();
+        Set<String> code = attempts.stream()
+                .flatMap(attempt -> attempt
+                        .graded()
+                        .filter(revision -> concernsEverybody
+                                || !Collections.disjoint(lab.membersOf(attempt), names)
+                                || lab.needsGrading(revision))
+                        .stream())
+                .map(Revision::code)
+                .collect(Collectors.toSet());
+        attempts.replaceAll(attempt -> attempt.graded()
+                .filter(revision -> code.contains(revision.code()))
+                // a regrade may have options of its own
+                .map(revision -> attempt.with(
+                        revision.why() == null || concernsEverybody
+                                ? settings
+                                : revision.settings().withGrader(settings.grader())))
+                .orElse(attempt));
+    }
+
+    private List<LabFacts.Stray> strays(Map<String, String> owned) {
+        Map<String, String> seen = new HashMap<>(owned);
+        intake.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
+        return Stream.concat(
+                        lab.facts().strays().stream()
+                                .filter(old -> !Assignment.isSamePath(old.download(), intake.download()))
+                                .filter(old -> !(seen.containsKey(old.name())
+                                        && List.of("", seen.get(old.name())).contains(old.fingerprint()))),
+                        intake.strays().stream()
+                                .filter(Intake.Stray::needsAttention)
+                                .map(stray -> new LabFacts.Stray(intake.download(), stray.name(), stray.fingerprint())))
+                .toList();
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.classroom.roster.Roster;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * All facts of a class at one moment. Its grades are a function of this and of the instructor's rules.
+ *
+ * @param roster who is in the class today. The teams of a lab are in {@link LabRecord#roster}
+ */
+public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs) {
+    /** This term with other facts of one lab. */
+    public Term with(LabRecord lab) {
+        SortedMap<String, LabRecord> all = new TreeMap<>(labs);
+        all.put(lab.name(), lab);
+        return new Term(roster, all);
+    }
+
+    /**
+     * The lab {@code name}.
+     *
+     * @throws IllegalArgumentException if it has not been graded
+     */
+    public LabRecord lab(String name) {
+        if (!labs.containsKey(name)) {
+            throw new IllegalArgumentException(
+                    "there are no results for " + name + ", only for " + String.join(", ", labs.keySet()));
+        }
+        return labs.get(name);
+    }
+
+    /** The roster of {@code lab}, with those who have joined the class since. A new lab begins with today's teams. */
+    public Optional<Roster> rosterOf(String lab) {
+        return roster.map(today -> labs.containsKey(lab)
+                ? labs.get(lab).roster().map(own -> own.including(today)).orElseGet(() -> today.withTeams("none"))
+                : today);
+    }
+
+    /** A newly read list for {@code lab}, in which all who were ever in the class have their keys. */
+    public Roster recognised(Roster read, String lab) {
+        return rosterOf(lab)
+                .map(own -> labs.containsKey(lab) && labs.get(lab).roster().isEmpty() ? roster.orElseThrow() : own)
+                .map(own -> labs.values().stream()
+                        .flatMap(each -> each.roster().stream())
+                        .reduce(own, Roster::including))
+                .map(read::replacing)
+                .orElse(read);
+    }
+
+    /** The names of all tests that were hidden in any grading. */
+    public Set<String> hiddenTests() {
+        return labs.values().stream()
+                .flatMap(lab -> lab.facts().hiddenTests().stream())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.table.Explanation;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.options.Subcommand;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows how the grades of a student came about. */
+@Command(name = "explain")
+final class ClassExplainCommand extends Subcommand {
+    @Parameters(paramLabel = "STUDENT", descriptionKey = "STUDENT")
+    private String who;
+
+    @Mixin
+    private ClassOptions options;
+
+    @Mixin
+    private RulesOptions rulesOptions;
+
+    @Override
+    public Integer call() {
+        GradingRules rules = rulesOptions.rules(options.results());
+        GradeTable table = GradeTable.of(options.results().readGraded(), rules);
+        List<Row> rows = table.labs().stream()
+                .flatMap(lab -> table.named(who, lab).stream())
+                .distinct()
+                .toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("there is no student or submission " + who + table.suggestion(who));
+        } else if (rows.size() > 1) {
+            throw new IllegalArgumentException(who + " is a team; name one of "
+                    + rows.stream().map(Row::name).collect(Collectors.joining(", ")));
+        }
+        Explanation.lines(table, rules, rows.get(0)).forEach(this::printLine);
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.CodeGrader;
+import io.multiraft.grader.classroom.Jobs;
+import io.multiraft.grader.classroom.LabOptions;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.publish.Quantity;
+import io.multiraft.grader.run.RunSeeds;
+import io.multiraft.grader.run.Sandbox;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Grades the code that lacks a result, and prints the progress. Equal code is graded once. */
+final class ClassGrading {
+    private final ResultFolder results;
+    private final LabRecord lab;
+    private final CodeGrader grader;
+    private final Consumer<String> out;
+    private final Map<Revision, List<Choice>> work = new LinkedHashMap<>();
+    private int completed;
+    private long startNanos;
+
+    ClassGrading(ResultFolder results, LabRecord lab, CodeGrader grader, Consumer<String> out) {
+        this.results = results;
+        this.lab = lab;
+        this.grader = grader;
+        this.out = out;
+    }
+
+    /** Plans to grade what {@code choices} need. Returns whether they need anything. */
+    boolean add(List<Choice> choices) {
+        boolean isNeeded = false;
+        for (Choice choice : choices) {
+            for (Revision revision : choice.worthGrading()) {
+                if (lab.needsGrading(revision)) {
+                    work.computeIfAbsent(
+                                    new Revision(revision.code(), revision.settings(), null, revision.result()),
+                                    any -> new ArrayList<>())
+                            .add(choice);
+                    isNeeded = true;
+                }
+            }
+        }
+        return isNeeded;
+    }
+
+    void run(int jobs, Function<LabOptions, Sandbox.Mode> sandbox) {
+        out.accept("grading " + Quantity.of(work.size(), "submission")
+                + (work.size() < 2 ? "" : ", " + Math.min(work.size(), jobs) + " at a time")
+                + (RunSeeds.from(lab.facts().options().seed()).isSecret()
+                        ? ", with a secret seed"
+                        : ", with a seed that students know"));
+        startNanos = System.nanoTime();
+        Jobs.forEach(List.copyOf(work.keySet()), jobs, revision -> {
+            SortedMap<String, byte[]> code = lab.store().code(revision.code());
+            LabOptions options = lab.facts().options().with(revision.settings());
+            if (code.isEmpty()) {
+                report(revision, "the stored code was changed or deleted; grade its download again");
+            } else {
+                store(revision, grader.grade(code, options, sandbox.apply(options)));
+            }
+        });
+    }
+
+    private void store(Revision revision, SubmissionResult result) {
+        report(revision, results.update(() -> {
+            lab.store().add(revision, result);
+            work.get(revision).forEach(choice -> results.copies(lab.name()).update(choice, lab.store()));
+            return result.summary();
+        }));
+    }
+
+    private synchronized void report(Revision revision, String outcome) {
+        completed++;
+        String names = work.get(revision).stream()
+                .map(choice -> choice.submission()
+                        + (choice.attempt()
+                                        .graded()
+                                        .filter(own -> own.result().equals(revision.result()))
+                                        .isPresent()
+                                ? ""
+                                : " (another attempt)"))
+                .collect(Collectors.joining(", "));
+        out.accept(completed + "/" + work.size() + "  " + names + "  " + outcome + remainingTime());
+    }
+
+    /** An estimate that assumes that the remaining submissions take as long as those graded so far. */
+    private String remainingTime() {
+        if (completed == work.size()) {
+            return "";
+        }
+        Duration remaining = Duration.ofNanos((System.nanoTime() - startNanos) / completed * (work.size() - completed));
+        return remaining.toMinutes() < 2
+                ? "  (about " + Math.max(1, remaining.toSeconds()) + " s left)"
+                : "  (about " + remaining.toMinutes() + " min left)";
+    }
+}

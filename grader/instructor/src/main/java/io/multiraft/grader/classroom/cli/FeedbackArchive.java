@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.Attempt;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.roster.MoodleWorksheet;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.FileNames;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.publish.Jar;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The zip file for the bulk upload of feedback in Moodle or Canvas. Both split the name of a file at its underscores.
+ * Moodle takes the second part as the participant. Canvas takes the first two numbers as a user and a file of this
+ * user's current submission, and shows the feedback under the name of that file.
+ */
+final class FeedbackArchive {
+    private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+    private final LabRecord lab;
+    private final String pageName;
+    private final Map<String, Student> students;
+    private final boolean hasWorksheet;
+    private final Map<String, String> entries = new HashMap<>();
+    private final SortedMap<String, byte[]> files = new TreeMap<>();
+    private final Set<String> notes = new TreeSet<>();
+
+    /** Finds the names of the files, and rejects a lab of which nothing comes from these platforms. */
+    FeedbackArchive(LabRecord lab, List<Row> rows) {
+        this.lab = lab;
+        pageName = lab.name() + "-feedback.html";
+        students = lab.roster().map(Roster::byKey).orElse(Map.of());
+        hasWorksheet = lab.roster()
+                .filter(roster -> roster.worksheet().isPresent()
+                        && lab.fitsWorksheet(roster).orElse(lab.facts().ownsRoster()))
+                .isPresent();
+        rows.forEach(row -> inMoodle(row).or(() -> inCanvas(row)).ifPresent(name -> entries.put(row.name(), name)));
+        if (entries.isEmpty()) {
+            throw new IllegalArgumentException("an archive needs the numbers of Moodle or Canvas, but no download of "
+                    + lab.name() + " has them; name a folder with --to");
+        } else if (entries.size() < rows.size()) {
+            notes.add("the archive has no page for those without an upload on the platform: "
+                    + rows.stream().filter(row -> !has(row)).map(Row::who).collect(Collectors.joining("; ")));
+        }
+    }
+
+    private Optional<String> inMoodle(Row row) {
+        Optional<Attempt> upload = newestUpload(row, Label.Platform.MOODLE, attempt -> isOwn(attempt, row));
+        if (upload.filter(attempt -> attempt.origin().owners().size() > 1).isPresent()) {
+            notes.add("the download has one folder for each group, so its members get each other's pages");
+            return upload.map(
+                    attempt -> inMoodle(row, attempt.origin().label().account()) + plain(row.name()) + "-" + pageName);
+        }
+        return Optional.ofNullable(students.get(row.name()))
+                .filter(student -> hasWorksheet)
+                .map(MoodleWorksheet::participant)
+                .filter(number -> !number.isEmpty())
+                .or(() -> upload.map(attempt -> attempt.origin().label().account()))
+                .map(number -> inMoodle(row, number) + pageName);
+    }
+
+    private static String inMoodle(Row row, String number) {
+        return plain(row.student().map(Student::name).orElse(row.name())) + "_" + number + "_assignsubmission_file_";
+    }
+
+    /** The members of a group in Canvas have the same files. */
+    private Optional<String> inCanvas(Row row) {
+        Optional<String> user = lab.roster()
+                .filter(roster -> roster.comesFromCanvas() && students.containsKey(row.name()))
+                .map(roster ->
+                        students.get(row.name()).cells().get(roster.header().indexOf("ID")));
+        return newestUpload(
+                        row,
+                        Label.Platform.CANVAS,
+                        attempt -> isOwn(attempt, row) || (user.isPresent() && isOfGroup(attempt)))
+                .map(attempt -> {
+                    Label label = attempt.origin().label();
+                    boolean isZip =
+                            attempt.arrival().file().toLowerCase(Locale.ROOT).endsWith(".zip");
+                    if (!isZip) {
+                        notes.add(
+                                "Canvas gives a page the name of the student's upload; where this is no zip file, the student has to rename it to .html");
+                    }
+                    return plain(label.who()) + "_" + user.orElse(label.account()) + "_" + label.sequence() + "_"
+                            + (isZip ? lab.name() + "-feedback.zip" : pageName);
+                });
+    }
+
+    /** Earlier releases did not store which member of a team has uploaded a file. */
+    private boolean isOwn(Attempt attempt, Row row) {
+        return attempt.origin().owners().contains(row.choices().get(lab.name()).submission())
+                && (attempt.arrival().team() == null
+                        || lab.roster()
+                                .map(StudentIndex::new)
+                                .map(index -> Intake.ownersOf(attempt.arrival().file(), index)
+                                        .contains(students.get(row.name())))
+                                .orElse(false));
+    }
+
+    private boolean isOfGroup(Attempt attempt) {
+        return attempt.arrival().team() == null
+                && attempt.origin().owners().stream()
+                        .filter(students::containsKey)
+                        .map(students::get)
+                        .allMatch(attempt.origin().label()::namesGroupOf);
+    }
+
+    private Optional<Attempt> newestUpload(Row row, Label.Platform platform, Predicate<Attempt> condition) {
+        return Stream.ofNullable(row.choices().get(lab.name()))
+                .flatMap(choice -> choice.attempts().stream())
+                .filter(attempt -> attempt.origin().label().platform() == platform)
+                .filter(condition)
+                .reduce((first, last) -> last);
+    }
+
+    private static String plain(String name) {
+        return FileNames.portable(name).replaceAll("_|^[.~]", "-");
+    }
+
+    /** Whether the platform can take a page for {@code row}. */
+    boolean has(Row row) {
+        return entries.containsKey(row.name());
+    }
+
+    synchronized void add(Row row, String page) {
+        String name = entries.get(row.name());
+        byte[] content = page.getBytes(StandardCharsets.UTF_8);
+        files.put(
+                name,
+                name.endsWith(".zip") ? Jar.zip(new TreeMap<>(Map.of(pageName, content)), TIME_OF_ENTRIES) : content);
+    }
+
+    synchronized byte[] bytes() {
+        return Jar.zip(files, TIME_OF_ENTRIES);
+    }
+
+    /** What the instructor should know. */
+    Set<String> notes() {
+        return notes;
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.sim.UntrustedText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells the instructor what a download contains, and which attempts count with it, before anything is graded. */
+final class IntakeReport {
+    private static final int MAX_FILES = 3;
+
+    private final Intake intake;
+    private final Map<String, Student> students;
+    private final Map<String, Choice> choices;
+    private final List<String> lines = new ArrayList<>();
+
+    /** {@code table} must already contain the download. */
+    IntakeReport(Intake intake, GradeTable table, String lab) {
+        this.intake = intake;
+        students = table.term().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
+        choices = table.choices(lab);
+    }
+
+    List<String> lines() {
+        section(students.isEmpty() ? "found" : "matched", IntakeReport::files);
+        section(
+                "missing, nothing handed in",
+                intake.missing().stream()
+                        .filter(student -> !choices.containsKey(student.key()))
+                        .map(Student::toString));
+        section("handed in more than once", (group, choice) -> choice.isRepeated() ? remarks(choice) : "");
+        section(
+                "an attempt from another download counts",
+                (group, choice) -> isIn(group, choice) ? "" : choice.arrival().file());
+        section(
+                "cannot be opened or graded",
+                (group, choice) -> choice.attempt().graded().isPresent()
+                        ? ""
+                        : choice.result().map(SubmissionResult::reason).orElse(""));
+        section("warnings", (group, choice) -> choice.isRepeated() ? "" : remarks(choice));
+        section("an equal file of another download stays assigned", equalFiles());
+        section(
+                "files that belong to nobody",
+                intake.strays().stream().map(stray -> stray.name() + "  " + stray.reason()));
+        if (!students.isEmpty() && intake.strays().stream().anyMatch(Intake.Stray::needsAttention)) {
+            lines.add("To grade such a file, name its owner with --assign FILE=ID.");
+        }
+        lines.add("");
+        return lines.stream().map(UntrustedText::printable).toList();
+    }
+
+    private Stream<String> equalFiles() {
+        Map<String, String> files = new HashMap<>();
+        intake.handIns().forEach(handIn -> files.putAll(handIn.origin().files()));
+        intake.strays().forEach(stray -> files.put(stray.name(), stray.fingerprint()));
+        return Sets.difference(choices.keySet(), intake.names()).stream()
+                .flatMap(name -> Stream.of(choices.get(name).attempt())
+                        .filter(attempt -> attempt.origin().ownership() == Ownership.INSTRUCTOR
+                                && files.entrySet()
+                                        .containsAll(attempt.origin().files().entrySet()))
+                        .map(attempt ->
+                                who(List.of(name)) + "  " + attempt.origin().download() + "/"
+                                        + attempt.arrival().file()));
+    }
+
+    private void section(String title, BiFunction<Intake.Group, Choice, String> entry) {
+        section(
+                title,
+                intake.groups().stream()
+                        .flatMap(group -> Stream.of(entry.apply(
+                                        group, choices.get(group.names().get(0))))
+                                .filter(text -> !text.isEmpty())
+                                .map(text -> who(group.names()) + "  " + text)));
+    }
+
+    private void section(String title, Stream<String> entries) {
+        List<String> all = entries.toList();
+        if (!all.isEmpty()) {
+            lines.add(title + ": " + all.size());
+            all.forEach(entry -> lines.add("  " + entry));
+        }
+    }
+
+    private String who(List<String> names) {
+        return names.stream()
+                .map(name -> Objects.toString(students.get(name), name))
+                .collect(Collectors.joining(" + "));
+    }
+
+    private static boolean isIn(Intake.Group group, Choice choice) {
+        return group.attempts().stream()
+                .anyMatch(handIn -> Objects.equals(
+                        handIn.code() == null ? null : handIn.code().hash(),
+                        choice.attempt().code()));
+    }
+
+    private static String files(Intake.Group group, Choice choice) {
+        Arrival arrival = isIn(group, choice)
+                ? choice.arrival()
+                : Iterables.getLast(group.attempts()).arrival();
+        List<String> files = group.uploads();
+        return String.join(", ", files.subList(0, Math.min(files.size(), MAX_FILES)))
+                + (files.size() > MAX_FILES ? " and " + (files.size() - MAX_FILES) + " more" : "")
+                + (arrival.time() == null ? "" : "  (" + arrival.time() + ")")
+                + (arrival.markedLate() ? "  (late)" : "");
+    }
+
+    private static String remarks(Choice choice) {
+        return String.join("; ", choice.arrival().remarks());
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+/**
+ * The instructor's decision whose a file is. It does not apply to another file with the same name.
+ *
+ * @param file the path in the download
+ * @param fingerprint of the content; null if an earlier release has not stored it, so that the download must do
+ * @param who a student, a team, or {@link Intake#NOBODY}
+ */
+public record Assignment(String download, String file, String fingerprint, String who) {
+    /** Whether two paths are the same, apart from folders around one of them. */
+    public static boolean isSamePath(String first, String second) {
+        return first.equals(second) || first.endsWith("/" + second) || second.endsWith("/" + first);
+    }
+
+    /** A name that contains a platform's number for the student stands for this student, whatever the content is. */
+    boolean appliesTo(Upload upload, UploadReader reader) {
+        if (!isSamePath(file, upload.name())) {
+            return false;
+        } else if (!who.equals(Intake.NOBODY) && !Label.inPath(file).account().isEmpty()) {
+            return true;
+        }
+        return fingerprint == null
+                ? isSamePath(download, reader.download()) || upload.label().platform() != Label.Platform.OTHER
+                : fingerprint.equals(reader.fingerprint(upload));
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+import com.google.common.collect.Lists;
+import io.multiraft.grader.sim.UntrustedText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The owners that the instructor has named, in earlier commands and in this one. */
+public final class Assignments {
+    private final List<Assignment> all;
+    private final Set<Assignment> decided = new LinkedHashSet<>();
+    private final Map<String, String> requested;
+    private final Map<String, String> storedFiles;
+    private final Map<String, Set<String>> found = new HashMap<>();
+
+    /**
+     * Combines earlier decisions with new ones.
+     *
+     * @param requested the owners from the command line, by the path or name of a file
+     * @param storedFiles the fingerprints of the files of earlier downloads, by their paths
+     */
+    public Assignments(List<Assignment> stored, Map<String, String> requested, Map<String, String> storedFiles) {
+        this.storedFiles = storedFiles;
+        this.all = new ArrayList<>(stored);
+        this.requested = requested;
+    }
+
+    /** The decisions of this command, once the download is read. */
+    public List<Assignment> decided() {
+        return List.copyOf(decided);
+    }
+
+    /** Whose {@code upload} is, if the instructor has said so. */
+    Optional<String> ownerOf(Upload upload, UploadReader reader) {
+        String name = upload.name();
+        Stream.of(name, name.substring(name.lastIndexOf('/') + 1))
+                .filter(requested::containsKey)
+                .findFirst()
+                .ifPresent(file -> {
+                    found.computeIfAbsent(file, any -> new TreeSet<>()).add(name);
+                    Assignment decision =
+                            new Assignment(reader.download(), name, reader.fingerprint(upload), requested.get(file));
+                    decided.add(decision);
+                    all.add(decision);
+                });
+        List<Assignment> newestFirst = Lists.reverse(all).stream()
+                .filter(each -> each.appliesTo(upload, reader))
+                .toList();
+        // two students can mail equal files, but a platform gives no name twice
+        return newestFirst.stream()
+                .filter(each -> each.download().equals(reader.download())
+                        && upload.label().account().isEmpty())
+                .findFirst()
+                .or(() -> newestFirst.stream().findFirst())
+                .map(Assignment::who);
+    }
+
+    /** Leaves out the requested files that only an earlier download has, and returns them. */
+    List<Intake.Stray> leaveOutStoredFiles(String download) {
+        List<Intake.Stray> leftOut = new ArrayList<>();
+        requested.forEach((file, who) -> {
+            if (who.equals(Intake.NOBODY)
+                    && storedFiles.containsKey(file)
+                    && found.putIfAbsent(file, Set.of(file)) == null) {
+                decided.add(new Assignment(download, file, storedFiles.get(file), who));
+                leftOut.add(new Intake.Stray(file, storedFiles.get(file), Intake.Stray.LEFT_OUT, false));
+            }
+        });
+        return leftOut;
+    }
+
+    /** Rejects a request that names no file of {@code download}, or that gives several files to a student. */
+    void requireOneFileEach(String download) {
+        requested.forEach((file, who) -> {
+            Set<String> paths = found.getOrDefault(file, Set.of());
+            if (paths.isEmpty()) {
+                throw new IllegalArgumentException("--assign: " + Download.shortName(download) + " has no file " + file
+                        + "; name it as --dry-run shows it");
+            } else if (paths.size() > 1 && !who.equals(Intake.NOBODY)) {
+                throw new IllegalArgumentException("--assign: several files are called " + file + "; name one of "
+                        + UntrustedText.printable(String.join(", ", paths)) + ", or rename it");
+            }
+        });
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.text.Text;
+
+/**
+ * One attempt of a student or a team, after it was read. Either {@code code} or {@code failure} is null.
+ *
+ * @param failure why there is no code: a {@link RejectedSubmissionException}, or a failure of this machine
+ */
+public record HandIn(Origin origin, Arrival arrival, StudentCode code, Throwable failure) {
+    /** Why there is no code. */
+    public Text problem() {
+        return failure instanceof RejectedSubmissionException rejected
+                ? rejected.text()
+                : Text.of("feedback.reading-failed", failure);
+    }
+}

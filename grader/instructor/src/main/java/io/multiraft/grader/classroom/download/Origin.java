@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.download;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Iterables;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Where an attempt comes from, and whose it is.
+ *
+ * @param download the download in which it was first seen; empty if an earlier release has stored the attempt
+ * @param files the fingerprint of each upload that is part of it, by its name, the newest last
+ * @param owners the keys of those whom the upload names, without their teams; empty if it is left out
+ * @param team the team that the upload is named after; null if it names students
+ * @param modifiedMillis the age of the files; null if it means nothing
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Origin(
+        String download,
+        Map<String, String> files,
+        Ownership ownership,
+        List<String> owners,
+        String team,
+        Long modifiedMillis) {
+    /** Files that were copied or unpacked together differ by less than this. */
+    public static final long MIN_AGE_DIFFERENCE_MILLIS = 60_000;
+
+    /** How the owners were found. */
+    public enum Ownership {
+        /** The owner is the name of a submission, so the teams of the roster do not apply. */
+        NAME,
+        ROSTER,
+        INSTRUCTOR
+    }
+
+    /** What the platform says in the name of the newest upload. */
+    public Label label() {
+        return Label.inPath(Iterables.getLast(files.keySet()));
+    }
+
+    /** The same origin with other owners. */
+    public Origin ownedBy(Ownership newOwnership, List<String> newOwners) {
+        return new Origin(download, files, newOwnership, newOwners, null, modifiedMillis);
+    }
+
+    /** This origin of an attempt that was seen before as {@code first}. A new download makes no file newer. */
+    public Origin repeating(Origin first) {
+        return new Origin(
+                first.download.isEmpty() ? download : first.download,
+                files,
+                ownership,
+                owners,
+                team,
+                first.modifiedMillis);
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.Attempt;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.LabStore;
+import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.download.Download;
+import io.multiraft.grader.classroom.download.Origin;
+import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.sim.UntrustedText;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Shows how the grades of one student came about. It contains no seed and no test, so the student may read it. */
+public final class Explanation {
+    private static final int SHOWN_HASH_LENGTH = 8;
+
+    private final GradingRules rules;
+    private final Row row;
+    private final List<String> lines = new ArrayList<>();
+
+    private Explanation(GradingRules rules, Row row) {
+        this.rules = rules;
+        this.row = row;
+    }
+
+    /** The lines for {@code row} of {@code table}, which was computed with {@code rules}. */
+    public static List<String> lines(GradeTable table, GradingRules rules, Row row) {
+        Explanation explanation = new Explanation(rules, row);
+        explanation.lines.add(row.who());
+        table.term().labs().values().forEach(explanation::addLab);
+        explanation.addTotal();
+        return explanation.lines.stream().map(UntrustedText::printable).toList();
+    }
+
+    private void addLab(LabRecord lab) {
+        LabGrade grade = row.grades().get(lab.name());
+        lines.add("");
+        lines.add(lab.name() + ": "
+                + switch (grade.state()) {
+                    case FINAL -> grade.text() + " of " + grade.max() + " points";
+                    case NOT_GRADED_YET -> "not graded yet";
+                    case EXCUSED -> "excused";
+                });
+        lab.roster()
+                .ifPresent(roster -> Optional.ofNullable(roster.teamsByKey().get(row.name()))
+                        .ifPresent(team -> lines.add("  team " + team + ": "
+                                + StudentIndex.describe(roster.teams().get(team)))));
+        Optional.ofNullable(rules.deadlines().get(lab.name()))
+                .ifPresent(deadline -> lines.add("  deadline: "
+                        + DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss VV", Locale.ROOT)
+                                .format(deadline)));
+        Choice choice = row.choices().get(lab.name());
+        for (int i = 0; choice != null && i < choice.attempts().size(); i++) {
+            Attempt attempt = choice.attempts().get(i);
+            lines.add("  attempt " + (i + 1) + " " + verdict(attempt, choice) + ": " + describe(attempt));
+            addResults(attempt, lab.store());
+        }
+        grade.remarks().forEach(remark -> lines.add("  " + remark));
+    }
+
+    private static String verdict(Attempt attempt, Choice choice) {
+        if (attempt.equals(choice.attempt())) {
+            return "counts";
+        } else if (attempt.code() == null) {
+            return "has no code";
+        } else if (attempt.code().equals(choice.attempt().code())) {
+            return "has the code that counts";
+        }
+        return choice.tooLate().contains(attempt) ? "is too late" : "was replaced";
+    }
+
+    private static String describe(Attempt attempt) {
+        Arrival arrival = attempt.arrival();
+        Origin origin = attempt.origin();
+        return arrival.file()
+                + (origin.download().isEmpty() ? "" : " from " + Download.shortName(origin.download()))
+                + (arrival.time() == null
+                        ? ""
+                        : ", handed in " + arrival.time().replace('T', ' ').replace("Z", " UTC"))
+                + (arrival.markedLate() ? ", marked as late" : "")
+                + (origin.ownership() == Ownership.INSTRUCTOR ? ", named with --assign" : "");
+    }
+
+    private void addResults(Attempt attempt, LabStore store) {
+        if (attempt.rejection() != null) {
+            lines.add("    " + attempt.rejection().summary());
+        }
+        for (Revision revision : Iterables.skip(attempt.revisions(), attempt.rejection() == null ? 0 : 1)) {
+            lines.add("    " + (revision.why() == null ? "" : "regrade (" + revision.why() + ") of ") + "code "
+                    + revision.code().substring(0, SHOWN_HASH_LENGTH) + ": "
+                    + store.result(revision)
+                            .map(result -> result.summary() + steps(result))
+                            .orElse("not graded with today's settings"));
+        }
+    }
+
+    private static String steps(SubmissionResult result) {
+        return result.report() == null
+                ? ""
+                : result.report().labs().stream()
+                        .flatMap(lab -> lab.steps().stream())
+                        .map(step -> step.step() + " " + step.score() + "/" + step.max())
+                        .collect(Collectors.joining(", ", " (", ")"));
+    }
+
+    private void addTotal() {
+        lines.add("");
+        lines.add(
+                row.totalText().isEmpty()
+                        ? "total: none yet"
+                        : row.grades().entrySet().stream()
+                                .filter(grade -> grade.getValue().state() == LabGrade.State.FINAL)
+                                .map(grade -> grade.getKey() + " "
+                                        + Numbers.text(100 * grade.getValue().fractionOfMax()) + "% with weight "
+                                        + Numbers.exact(rules.weight(grade.getKey())))
+                                .collect(Collectors.joining(", ", "total: " + row.totalText() + "% (", ")")));
+    }
+}

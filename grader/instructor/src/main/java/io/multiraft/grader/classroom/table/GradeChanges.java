@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.JsonFiles;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.sim.UntrustedText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * Tells whose grades a command has changed, from what to what, and why. Until a new grade has been reported, the old
+ * one is kept in {@code lab1/unreported.json}, so that the command that finishes an interrupted grading can name it.
+ */
+public final class GradeChanges {
+    /**
+     * A grade and what it rests on. A part that does not exist is empty or null.
+     *
+     * @param file the attempt that counts
+     * @param attempts the code of all attempts
+     */
+    record Basis(
+            String grade,
+            String file,
+            String code,
+            List<String> attempts,
+            String team,
+            Revision revision,
+            List<String> remarks) {
+        static Basis of(Row row, String lab) {
+            LabGrade grade = row.grades().get(lab);
+            Choice choice = row.choices().get(lab);
+            if (choice == null) {
+                return new Basis(grade.text(), "", "", List.of(), null, null, grade.remarks());
+            }
+            return new Basis(
+                    grade.text(),
+                    choice.arrival().file(),
+                    Objects.toString(choice.attempt().code(), ""),
+                    choice.attempts().stream()
+                            .map(attempt -> Objects.toString(attempt.code(), ""))
+                            .toList(),
+                    choice.arrival().team(),
+                    choice.attempt().graded().orElse(null),
+                    grade.remarks());
+        }
+    }
+
+    /** The earlier grades of one lab, by the key of the row. */
+    record Unreported(SortedMap<String, Basis> grades) {}
+
+    private final ResultFolder folder;
+    private final Map<String, SortedMap<String, Basis>> earlier = new TreeMap<>();
+
+    /** Begins with the grades {@code before} a command. */
+    public GradeChanges(ResultFolder folder, GradeTable before) {
+        this.folder = folder;
+        for (String lab : before.labs()) {
+            SortedMap<String, Basis> grades = new TreeMap<>();
+            before.rows().stream()
+                    .filter(row -> !row.grades().get(lab).isPending())
+                    .forEach(row -> grades.put(row.name(), Basis.of(row, lab)));
+            JsonFiles.read(file(lab), Unreported.class).ifPresent(stored -> grades.putAll(stored.grades()));
+            earlier.put(lab, grades);
+        }
+    }
+
+    /** Stores the earlier grades that differ from those of {@code now}, in case that the command does not end. */
+    public void remember(GradeTable now) {
+        store(now, (old, grade) -> !old.grade().equals(grade.text()));
+    }
+
+    /** Forgets the earlier grades, except where the new one is not known yet. */
+    public void markAsReported(GradeTable now) {
+        store(now, (old, grade) -> grade.isPending());
+    }
+
+    private void store(GradeTable now, BiPredicate<Basis, LabGrade> isKept) {
+        earlier.forEach((lab, grades) -> {
+            SortedMap<String, Basis> kept = new TreeMap<>();
+            now.rows().stream()
+                    .filter(row -> grades.containsKey(row.name())
+                            && isKept.test(grades.get(row.name()), row.grades().get(lab)))
+                    .forEach(row -> kept.put(row.name(), grades.get(row.name())));
+            if (kept.isEmpty()) {
+                FileAccess.runUnchecked(() -> Files.deleteIfExists(file(lab)));
+            } else {
+                JsonFiles.write(file(lab), new Unreported(kept));
+            }
+        });
+    }
+
+    private Path file(String lab) {
+        return folder.root().resolve(lab).resolve("unreported.json");
+    }
+
+    /** A line with {@code title}, and one for each grade that differs {@code now}; nothing if none does. */
+    public List<String> lines(String title, GradeTable now) {
+        List<String> lines = new ArrayList<>();
+        Set<String> rows = now.rows().stream().map(Row::name).collect(Collectors.toSet());
+        earlier.forEach((lab, grades) -> {
+            Map<String, Basis> byFile = new HashMap<>(); // a roster gives other names to the submissions before it
+            Maps.filterKeys(grades, name -> !rows.contains(name)).values().stream()
+                    .filter(old -> !old.file().isEmpty())
+                    .forEach(old -> byFile.put(old.file(), old));
+            for (Row row : now.rows()) {
+                Basis basis = Basis.of(row, lab);
+                Basis old = grades.getOrDefault(row.name(), byFile.get(basis.file()));
+                if (old != null && !old.grade().equals(basis.grade())) {
+                    lines.add(UntrustedText.printable("  " + row.who() + ", " + lab + ": " + old.grade() + " -> "
+                            + (basis.grade().isEmpty() ? "not graded yet" : basis.grade()) + " (" + why(old, basis)
+                            + ")"));
+                }
+            }
+        });
+        if (!lines.isEmpty()) {
+            lines.add(0, title + ": " + lines.size());
+        }
+        return lines;
+    }
+
+    private static String why(Basis old, Basis now) {
+        List<String> reasons = new ArrayList<>();
+        if (!Objects.equals(old.team(), now.team()) && !now.file().isEmpty()) {
+            reasons.add(now.team() == null ? "no longer in the team " + old.team() : "in the team " + now.team());
+        }
+        if (!old.code().equals(now.code()) || old.file().isEmpty() != now.file().isEmpty()) {
+            reasons.add(otherAttempt(old, now));
+        } else if (now.revision() != null && !now.revision().equals(old.revision())) {
+            reasons.add(otherRevision(old.revision(), now.revision()));
+        } else if (!old.remarks().equals(now.remarks())) {
+            List<String> added = now.remarks().stream()
+                    .filter(remark -> !old.remarks().contains(remark))
+                    .toList();
+            reasons.add(added.isEmpty() ? "before: " + String.join(", ", old.remarks()) : String.join(", ", added));
+        }
+        return reasons.isEmpty() ? "the same code was graded again" : String.join("; ", reasons);
+    }
+
+    private static String otherAttempt(Basis old, Basis now) {
+        if (old.file().isEmpty()) {
+            return now.file() + " was handed in";
+        } else if (!now.attempts().contains(old.code())) {
+            return old.file() + " no longer belongs to this student"
+                    + (now.file().isEmpty() ? "" : ", and " + now.file() + " counts");
+        }
+        return now.file().equals(old.file())
+                ? now.file() + " has other code"
+                : now.file() + " counts instead of " + old.file();
+    }
+
+    private static String otherRevision(Revision old, Revision now) {
+        if (now.why() != null
+                && (old == null || !now.why().equals(old.why()) || !now.code().equals(old.code()))) {
+            return "graded again: " + now.why();
+        } else if (old == null) {
+            return "the changed given code is accepted";
+        } else if (old.settings().seed() != now.settings().seed()) {
+            return "another seed";
+        }
+        return old.settings().grader().equals(now.settings().grader())
+                ? "other options"
+                : "other points, tests or version of the grader";
+    }
+}

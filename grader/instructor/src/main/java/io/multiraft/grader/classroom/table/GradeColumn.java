@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.load.Layer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The column of a platform's gradebook that a lab is returned to.
+ *
+ * @param max its points; 0 if the roster does not say
+ * @param exists whether the roster has this column
+ */
+record GradeColumn(String title, double max, boolean exists) {
+    private static final Pattern MAX_IN_TITLE = Pattern.compile("(?:Total Pts: |MaxPoints:)(\\d+(?:\\.\\d+)?)");
+
+    /** What platforms add to the name of an assignment. */
+    private static final Pattern DECORATION =
+            Pattern.compile("^Assignment: | \\((\\d+|Real)\\)$| ?\\[Total Pts.*| Points Grade.*");
+
+    /** The column of {@code lab}, if only one can be meant: {@code Lab 1} or {@code Lab 1: Raft}, but no {@code Lab 1 quiz}. */
+    static Optional<GradeColumn> ofLab(String lab, Roster roster) {
+        String number = lab.substring("lab".length());
+        String subject = Layer.firstOf(lab).module().replaceFirst(".*?-", "");
+        String name = "(lab|实验)(0?" + number + "|" + "〇一二三四五六七八九".charAt(Integer.parseInt(number) % 10) + ")(" + subject
+                + ")?";
+        return roster.worksheet()
+                .map(worksheet -> at(worksheet.grade(), roster))
+                .or(() -> only(
+                        roster,
+                        title -> nameIn(title)
+                                .toLowerCase(Locale.ROOT)
+                                .replaceAll("[\\s\\p{P}]", "")
+                                .matches(name)));
+    }
+
+    /** The column that an instructor calls {@code name}, with or without what the platform adds to it. */
+    static Optional<GradeColumn> named(String name, Roster roster) {
+        return only(roster, name::equals)
+                .or(() -> only(
+                        roster,
+                        title -> title.equalsIgnoreCase(name) || nameIn(title).equalsIgnoreCase(name)));
+    }
+
+    private static Optional<GradeColumn> only(Roster roster, Predicate<String> isMeant) {
+        List<String> titles = roster.header().stream().filter(isMeant).toList();
+        return titles.size() == 1 ? Optional.of(at(roster.header().indexOf(titles.get(0)), roster)) : Optional.empty();
+    }
+
+    private static String nameIn(String title) {
+        return DECORATION.matcher(title).replaceAll("");
+    }
+
+    private static GradeColumn at(int index, Roster roster) {
+        String max =
+                writtenMax(index, roster).replaceAll("[., ](?=\\d{3}[.,])", "").replace(',', '.');
+        return new GradeColumn(
+                roster.header().get(index), max.matches("\\d+(\\.\\d+)?") ? Double.parseDouble(max) : 0, true);
+    }
+
+    /** The maximum of a column as the roster has it; may be empty. */
+    static String writtenMax(int index, Roster roster) {
+        Matcher inTitle = MAX_IN_TITLE.matcher(roster.header().get(index));
+        if (roster.worksheet().isPresent()) {
+            return Iterables.get(roster.students().get(0).cells(), index + 1, "");
+        }
+        return inTitle.find() ? inTitle.group(1) : Iterables.get(roster.pointsPossible(), index, "");
+    }
+
+    /** The keys of the students who have Canvas's mark for "excused" in this column. */
+    Set<String> excusedIn(Roster roster) {
+        int index = roster.header().indexOf(title);
+        return roster.students().stream()
+                .filter(student -> index >= 0 && student.cells().get(index).equalsIgnoreCase(LabGrade.EXCUSED))
+                .map(Student::key)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.sim.UntrustedText;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What an instructor wants to return: this lab, into this column, out of so many points. Each part may be null. It is
+ * then taken from the rosters, if they allow exactly one reading.
+ *
+ * @param export a list from the platform, in place of the stored rosters
+ */
+public record GradebookRequest(String lab, String column, Double outOf, Roster export) {
+    public GradebookRequest {
+        if (outOf != null && !(outOf > 0 && Double.isFinite(outOf))) {
+            throw new IllegalArgumentException("--out-of must be a positive number");
+        }
+    }
+
+    /** The labs to return. A worksheet of Moodle, a column and a maximum each belong to one lab. */
+    List<String> labs(Term term) {
+        Roster newest = Optional.ofNullable(export)
+                .or(term::roster)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "a gradebook needs a roster; enter ./lab class grade again with --roster FILE"));
+        List<String> all = List.copyOf(term.labs().keySet());
+        if (lab != null) {
+            return List.of(term.lab(lab).name());
+        } else if (all.size() == 1 || (!isExplicit() && newest.worksheet().isEmpty())) {
+            return all;
+        }
+        List<String> owners = all.stream()
+                .filter(each -> newest.equals(term.lab(each).facts().roster()))
+                .toList();
+        if (isExplicit() || export != null || owners.size() != 1) {
+            throw new IllegalArgumentException(
+                    "this gradebook holds one lab; choose it with --lab " + String.join(" or --lab ", all));
+        }
+        return owners;
+    }
+
+    boolean isExplicit() {
+        return lab != null || column != null || outOf != null;
+    }
+
+    /** The list in whose form the grades are returned: that of the lab, unless only today's has a column for it. */
+    Roster roster(Term term, List<String> labs) {
+        if (labs.size() > 1) {
+            return export == null ? term.roster().orElseThrow() : export;
+        }
+        LabRecord record = term.lab(labs.get(0));
+        Roster roster = export == null ? term.rosterOf(record.name()).orElseThrow() : export;
+        if (roster.worksheet().isPresent()) {
+            if (!record.fitsWorksheet(roster)
+                    .orElse(export != null || record.facts().ownsRoster())) {
+                throw new IllegalArgumentException(
+                        "Moodle has a worksheet for each assignment, and the roster is not that of " + record.name()
+                                + "; download the right one, and add --roster FILE");
+            }
+        } else if (export == null && existing(record.name(), roster).isEmpty()) {
+            return term.roster()
+                    .filter(today -> today.worksheet().isEmpty()
+                            && existing(record.name(), today).isPresent())
+                    .orElse(roster);
+        }
+        return roster;
+    }
+
+    private Optional<GradeColumn> existing(String each, Roster roster) {
+        return column == null ? GradeColumn.ofLab(each, roster) : GradeColumn.named(column, roster);
+    }
+
+    /** The column of the lab {@code each}. No column of the platform is overwritten on a guess. */
+    GradeColumn columnOf(String each, Roster roster, Consumer<String> notes) {
+        Optional<GradeColumn> existing = existing(each, roster);
+        List<String> graded = roster.worksheet()
+                .map(worksheet -> List.of(roster.header().get(worksheet.grade())))
+                .orElseGet(() ->
+                        roster.header().stream().filter(roster::hasGradesIn).toList());
+        String choices = "; name it with --column: " + UntrustedText.printable(String.join(", ", graded));
+        if (existing.isPresent()) {
+            return checked(existing.get(), roster, graded);
+        } else if (roster.worksheet().isPresent()) {
+            throw new IllegalArgumentException(
+                    "Moodle reads grades only from the column " + graded.get(0) + "; leave --column out");
+        } else if (!graded.isEmpty() && isExplicit() && (column == null || outOf == null)) {
+            throw new IllegalArgumentException("it is not clear which column is that of " + each + choices
+                    + "; for a new one, give both --column and --out-of");
+        } else if (!graded.isEmpty() && column == null) {
+            notes.accept("no column is certainly that of " + each + "; to fill one, add --lab " + each
+                    + choices.replace("; name", " and name"));
+        }
+        String title = Objects.requireNonNullElse(column, each);
+        boolean needsSuffix =
+                roster.header().contains(Gradebook.END_OF_BRIGHTSPACE) && !title.endsWith(" Points Grade");
+        return new GradeColumn(
+                needsSuffix ? title + " Points Grade" : title, Objects.requireNonNullElse(outOf, 0.0), false);
+    }
+
+    private GradeColumn checked(GradeColumn found, Roster roster, List<String> graded) {
+        if (column != null
+                && (roster.identifyingColumns().contains(roster.header().indexOf(found.title()))
+                        || (!graded.isEmpty() && !graded.contains(found.title())))) {
+            throw new IllegalArgumentException(
+                    "--column: " + found.title() + " is not the column of an assignment; choose another one");
+        } else if (outOf == null && found.max() == 0 && roster.worksheet().isPresent()) {
+            throw new IllegalArgumentException(
+                    "the worksheet has no maximum grade; if the assignment uses points, add --out-of POINTS");
+        }
+        return outOf == null ? found : new GradeColumn(found.title(), outOf, true);
+    }
+}

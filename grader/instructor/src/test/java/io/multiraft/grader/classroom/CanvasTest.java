@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.classroom.submission.DownloadArchive;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Grades and feedback return to Canvas, and nothing else changes there. */
+class CanvasTest {
+    private static final String TITLES = "Student,ID,SIS User ID,SIS Login ID,Section,";
+    private static final String POSSIBLE = "    Points Possible,,,,,";
+    private static final String ADA = "\"Voss, Ada\",1001,S7001,avoss,A,";
+    private static final String BEN = "\"Okoro, Ben\",1002,S7002,bokoro,A,";
+
+    private Instructor you;
+
+    @BeforeEach
+    void begin(@TempDir Path folder) {
+        you = new Instructor(folder);
+        you.put("in/vossada_1001_50001_lab3.zip", 90);
+    }
+
+    private void export(String titles, String possible, String ada, String ben) {
+        you.write("roster.csv", TITLES + titles, POSSIBLE + possible, ADA + ada, BEN + ben);
+    }
+
+    @Test
+    void theScoresOfAnAssignmentAreNoTeams() {
+        export("Project Team (76),Lab 3 (77)", "1.00,100.00", "1.00,", "1.00,");
+        you.put("in/okoroben_1002_50002_lab3.zip", 0);
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo("90,0");
+    }
+
+    @Test
+    void anExcusedStudentStaysExcused() {
+        export("Lab 3: Config server (77)", "100.00", "", "EX");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        assertThat(you.grades("lab3")).isEqualTo("90,EX");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "90", BEN + "EX");
+    }
+
+    @Test
+    void notesOverridesAndTheMaximumAreNotWrittenBack() {
+        export("Notes,Lab 3 (77),Final Score,Override Score", ",20.00,(read only),", "old,,50.00,61.00", ",,,");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv"))
+                .contains("in the column Lab 3 (77), scaled from 100 to 20 points");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Lab 3 (77)", POSSIBLE, ADA + "18", BEN + "0");
+        assertThat(you.run(2, "table --gradebook book.csv --column Override+Score"))
+                .contains("not the column of an assignment");
+    }
+
+    @Test
+    void aColumnThatOnlyMentionsTheLabIsNotOverwritten() {
+        export("Config server (77),Lab 3 attendance (78)", "20.00,5.00", ",5.00", "EX,");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv")).contains("--column", "new column lab3");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "lab3", POSSIBLE + "100", ADA + "90", BEN + "0");
+        assertThat(you.run(2, "table --gradebook book.csv --lab lab3")).contains("--column: Config server (77)");
+        assertThat(you.run("table --gradebook book.csv --lab lab3 --column Config+server"))
+                .contains("stays excused");
+        assertThat(you.lines("book.csv"))
+                .containsExactly(TITLES + "Config server (77)", POSSIBLE, ADA + "18", BEN + "EX");
+        you.run("table --gradebook book.csv --column Bonus --out-of 5");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Bonus", POSSIBLE + "5", ADA + "4.5", BEN + "0");
+    }
+
+    @Test
+    void oneLabIsReturnedIntoANewerExportWithoutThoseWhoAreNotGraded() {
+        you.write("list.csv", "Login,Name", "avoss,Ada Voss", "bokoro,Ben Okoro");
+        you.put("in/bokoro.zip", 10);
+        you.put("lab4", "next/avoss.zip", 10, 0);
+        you.run("grade lab3 in --roster list.csv --part 1/2");
+        you.run("grade lab4 next");
+        export("Lab 3 (77),Lab 4 (78)", "10,10", ",", "7,");
+        assertThat(you.run(2, "table --gradebook book.csv --out-of 10")).contains("--lab lab3 or --lab lab4");
+        assertThat(you.run("table --gradebook book.csv --lab lab3 --roster roster.csv"))
+                .contains("leaves out bokoro");
+        assertThat(you.lines("book.csv")).containsExactly(TITLES + "Lab 3 (77)", POSSIBLE, ADA + "9");
+    }
+
+    @Test
+    void theFileOfAGroupAsksForTeams() {
+        export("Lab 3 (77)", "100", "", "");
+        you.put("groups/projectgroup1_1001_50001_lab3.zip", 80);
+        assertThat(you.run("grade lab3 groups --roster roster.csv")).contains("the roster names no team");
+        assertThat(you.run("table")).contains("a roster that has a column Team");
+        export("Team", "", "1", "1");
+        you.run("grade lab3 groups --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo("80,80");
+        you.run("feedback --to back.zip");
+        assertThat(DownloadArchive.pathsInZip(you.path("back.zip")))
+                .containsExactly(
+                        "projectgroup1_1001_50001_lab3-feedback.zip", "projectgroup1_1002_50001_lab3-feedback.zip");
+    }
+
+    @Test
+    void feedbackHasTheNumbersOfTheNewestUpload() {
+        export("Lab 3 (77)", "100", "", "");
+        you.put("in/vossada_LATE_1001_50009_lab3-1.zip", 95);
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("feedback --to back.zip")).contains("without an upload on the platform: 1002");
+        DownloadArchive.unpack(you.path("back.zip"), you.path("back"));
+        DownloadArchive.unpack(you.path("back/vossada_1001_50009_lab3-feedback.zip"), you.path("ada"));
+        assertThat(you.path("ada/lab3-feedback.html")).content().contains("95 of 100 points");
+    }
+}

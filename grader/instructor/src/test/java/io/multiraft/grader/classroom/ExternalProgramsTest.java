@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.testing.SampleFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The parts of a term that need Git or a shell. */
+@Tag("ci")
+class ExternalProgramsTest {
+    private Instructor you;
+
+    @BeforeEach
+    void begin(@TempDir Path folder) {
+        you = new Instructor(folder);
+    }
+
+    private String shell(String script) throws Exception {
+        Process process = new ProcessBuilder("bash", "-ec", script)
+                .directory(you.path("").toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = SampleFiles.text(process.getInputStream().readAllBytes());
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 8, '', 3/8", "1, 3, 4, 3/4", "1, 3, '', 1/1"})
+    void aTaskOfSlurmCanBeRepeated(int count, int max, String parts, String part) throws Exception {
+        you.write("lab", "#!/bin/sh", "echo \"$@\"");
+        Files.copy(SampleFiles.HOME.resolve("docs/examples/slurm/grade.sbatch"), you.path("job"));
+        assertThat(shell("chmod +x lab; LAB=lab3 SUBMISSIONS=in SLURM_CPUS_PER_TASK=1 SLURM_ARRAY_TASK_ID=3"
+                        + " SLURM_ARRAY_TASK_COUNT=%d SLURM_ARRAY_TASK_MAX=%d PARTS=%s bash job"
+                                .formatted(count, max, parts)))
+                .contains("--part " + part);
+    }
+
+    @Test
+    void workOnAnotherBranchGetsARemark() throws Exception {
+        you.put("w", 0);
+        shell("""
+                commit() { git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qam x; }
+                cd w; git init -qb main; git add .; commit; git branch merged
+                git checkout -qb work; echo >>A.java; commit; git checkout -q main
+                git clone -q --bare . ../in/bare.git; git clone -q . ../in/clone
+                """);
+        you.run("grade lab3 in");
+        assertThat(you.run("table")).contains("were not graded: work\n", "were not graded: origin/work\n");
+    }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import io.multiraft.grader.classroom.cli.ClassCommand;
+import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.testing.SampleFiles;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/**
+ * Enters {@code ./lab class} commands in a folder, with a stand-in for the grading: code earns the points that a
+ * comment in it names, minus {@code seed - 1} and minus {@link #strictness}.
+ */
+final class Instructor {
+    private static final Pattern POINTS = Pattern.compile("// (\\d+) points");
+    private static final Set<String> PATH_OPTIONS = Set.of("--roster", "--results", "--to", "--csv", "--gradebook");
+    private static final Instant NOW = Instant.parse("2027-03-10T00:00:00Z");
+
+    private final Path folder;
+
+    /** Changing it is like changing the points of tests. */
+    int strictness;
+
+    /** After so many gradings, a command is stopped. */
+    int gradingsLeft = Integer.MAX_VALUE;
+
+    /** The points in the comment and the seed of each grading. */
+    final List<List<Integer>> gradings = new ArrayList<>();
+
+    int exitCode;
+
+    Instructor(Path folder) {
+        this.folder = folder;
+    }
+
+    Path path(String name) {
+        return folder.resolve(name);
+    }
+
+    void write(String name, String... lines) {
+        FileAccess.write(path(name), String.join("\n", lines) + "\n");
+    }
+
+    List<String> lines(String name) {
+        return FileAccess.read(path(name)).replace("\uFEFF", "").lines().toList();
+    }
+
+    void rules(String... lines) {
+        write("results/class.toml", lines);
+    }
+
+    private static String source(String lab, int points) {
+        return "package io.multiraft." + lab + "; class A {} // " + points + " points";
+    }
+
+    void put(String name, int points) {
+        put("lab3", name, points, 0);
+    }
+
+    /** The upload is a folder even if it is named like an archive, because another process reads archives. */
+    void put(String lab, String name, int points, int ageDays) {
+        write(name + "/A.java", source(lab, points));
+        FileAccess.runUnchecked(() ->
+                Files.setLastModifiedTime(path(name + "/A.java"), FileTime.from(NOW.minus(Duration.ofDays(ageDays)))));
+    }
+
+    void correct(String lab, String student, int points) {
+        write(
+                "results/" + lab + "/sources/" + student + "/" + StudentCode.folderOf(lab) + "A.java",
+                source(lab, points));
+    }
+
+    /** Runs a command, in which {@code +} stands for a space within a word, and returns all that it prints. */
+    String enter(String line) {
+        List<String> words = new ArrayList<>(Stream.of((line
+                                + (line.startsWith("grade") ? " --no-isolated --jobs 1" : "")
+                                + (line.contains("--results") ? "" : " --results results"))
+                        .split(" "))
+                .map(word -> word.replace('+', ' '))
+                .toList());
+        for (int i = 1; i < words.size(); i++) {
+            if (PATH_OPTIONS.contains(words.get(i - 1))
+                    || (line.startsWith("grade") && i == 2)
+                    || (line.startsWith("merge") && !words.get(i).startsWith("-"))) {
+                words.set(i, path(words.get(i)).toString());
+            }
+        }
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        exitCode = new CommandLine(new ClassCommand(StandIn::new))
+                .setOut(out)
+                .setErr(out)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionExceptionHandler((exception, command, parsed) -> {
+                    if (!(exception instanceof IllegalArgumentException
+                            || exception.getCause() instanceof CancellationException)) {
+                        throw new AssertionError(line, exception);
+                    }
+                    out.println(exception.getMessage());
+                    return 2;
+                })
+                .execute(words.toArray(String[]::new));
+        return text.toString().replace(System.lineSeparator(), "\n");
+    }
+
+    String run(int expectedExitCode, String line) {
+        String output = enter(line);
+        assertThat(exitCode).as("%s%n%s", line, output).isEqualTo(expectedExitCode);
+        return output;
+    }
+
+    String run(String line) {
+        return run(0, line);
+    }
+
+    GradeTable table() {
+        ResultFolder results = new ResultFolder(path("results"));
+        return GradeTable.of(
+                results.read(),
+                Files.exists(results.rulesFile()) ? GradingRules.read(results.rulesFile()) : GradingRules.NONE);
+    }
+
+    /** The cells of {@code lab} in the table, separated by commas. */
+    String grades(String lab) {
+        return table().rows().stream().map(row -> row.grades().get(lab).text()).collect(Collectors.joining(","));
+    }
+
+    /** The texts of all files in a folder. */
+    Map<String, String> files(String name) {
+        return new TreeMap<>(Maps.transformValues(SampleFiles.filesIn(path(name)), SampleFiles::text));
+    }
+
+    private final class StandIn implements CodeGrader {
+        private final String lab;
+
+        StandIn(String lab) {
+            this.lab = lab;
+        }
+
+        @Override
+        public String version() {
+            return "strictness " + strictness;
+        }
+
+        @Override
+        public long maxPoints() {
+            return 100;
+        }
+
+        @Override
+        public Set<String> hiddenTests() {
+            return Set.of();
+        }
+
+        @Override
+        public SubmissionResult grade(SortedMap<String, byte[]> code, LabOptions options, Sandbox.Mode sandbox) {
+            if (gradingsLeft == 0) {
+                throw new CancellationException();
+            }
+            gradingsLeft--;
+
+            Matcher points =
+                    POINTS.matcher(code.values().stream().map(SampleFiles::text).collect(Collectors.joining()));
+            int named = points.find() ? Integer.parseInt(points.group(1)) : 0;
+            gradings.add(List.of(named, (int) options.seed()));
+            long score = Math.max(0, named - (options.seed() - 1) - strictness);
+            return SubmissionResult.graded(
+                    lab,
+                    StudentCode.hash(code),
+                    options.settings(version()),
+                    new GradeReport(score, 100, options.seed(), Map.of(), List.of(), List.of()));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.classroom.submission.DownloadArchive;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Moodle's grading worksheet gives the times, and takes the grades, in any language. */
+class MoodleTest {
+    private static final String RETURNED = "Identifier,Full name,Email address,Grade,Last modified (grade)";
+    private static final String UPLOAD = "/Ada Voss_71_assignsubmission_file";
+    private static final String RULES = "deadlines.lab3 = '2027-03-01 20:00 UTC'\nlate.percent-per-day = 10";
+
+    private Instructor you;
+
+    @BeforeEach
+    void begin(@TempDir Path folder) {
+        you = new Instructor(folder);
+        you.put("in" + UPLOAD, 100);
+        worksheet(71, "Wednesday, 3 March 2027, 7:15 PM");
+    }
+
+    private void worksheet(int participant, String time) {
+        you.write(
+                "roster.csv",
+                "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can be changed,"
+                        + "Last modified (submission),Last modified (grade),Feedback comments",
+                "Participant " + participant + ",Ada Voss,av@example.org,Submitted,,20.00,Yes,\"" + time + "\",-,old");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Wednesday, 3 March 2027, 9:15 PM     | 70
+            Wednesday, March 3, 2027, 12:15 AM   | 80
+            Mittwoch, 3. März 2027, 21:15        | 70
+            miércoles, 3 de marzo de 2027, 09:15 | 80
+            2027年03月3日 星期三 21:15             | 70
+            03/04/2027 21:15                     | 100
+            """)
+    void theTimeInTheWorksheetCountsIfItIsClear(String time, String grade) {
+        worksheet(71, time);
+        you.run("grade lab3 in --roster roster.csv");
+        you.rules(RULES);
+        assertThat(you.grades("lab3")).isEqualTo(grade);
+    }
+
+    @Test
+    void theWorksheetReturnsWithTheGradeAndWithoutOldComments() {
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        assertThat(you.lines("book.csv")).containsExactly(RETURNED, "Participant 71,Ada Voss,av@example.org,20,-");
+    }
+
+    @Test
+    void eachLabReturnsInItsOwnWorksheet() {
+        you.put("lab4", "next/Ada Voss_91_assignsubmission_file", 50, 0);
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("grade lab4 next");
+        assertThat(you.run(2, "table --gradebook book.csv")).contains("--lab");
+        assertThat(you.run(2, "table --gradebook book.csv --lab lab4")).contains("not that of lab4");
+        worksheet(91, "-");
+        you.run("grade lab4 next --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv")).contains("has lab4 in the column Grade");
+        assertThat(you.lines("book.csv")).containsExactly(RETURNED, "Participant 91,Ada Voss,av@example.org,10,-");
+        you.run("table --gradebook book.csv --lab lab3");
+        assertThat(you.lines("book.csv")).containsExactly(RETURNED, "Participant 71,Ada Voss,av@example.org,20,-");
+        assertThat(you.run(2, "feedback --to back.zip")).contains("--lab");
+        you.run("feedback --to back.zip --lab lab3");
+        DownloadArchive.unpack(you.path("back.zip"), you.path("back"));
+        assertThat(you.path("back" + UPLOAD + "_lab3-feedback.html"))
+                .content()
+                .contains("lab3: 100")
+                .doesNotContain("lab4");
+    }
+
+    @Test
+    void aChineseWorksheetIsFilled() {
+        you.write(
+                "roster.csv",
+                "标识符,全名,电子邮件地址,状态,成绩,最高分,上次修改（作业）,上次修改（评分）",
+                "参与人71,Ada Voss,av@example.org,已提交请评分,,20.00,-,-");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        assertThat(you.lines("book.csv"))
+                .containsExactly("标识符,全名,电子邮件地址,成绩,上次修改（评分）", "参与人71,Ada Voss,av@example.org,20,-");
+    }
+
+    @Test
+    void aGermanWorksheetIsFilledWithADecimalComma() {
+        you.write(
+                "roster.csv",
+                "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Zuletzt geändert (Bewertung)",
+                "Teilnehmer/in71,Ada Voss,k7@example.org,Abgegeben,,\"12,50\",-");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        assertThat(you.lines("book.csv")).endsWith("Teilnehmer/in71,Ada Voss,k7@example.org,\"12,5\",-");
+    }
+
+    @Test
+    void aWorksheetWithoutAnyKnownTitleIsRecognisedByItsOrder() {
+        you.write(
+                "roster.csv",
+                "Identifiant;Nom complet;Courriel;Statut;Note;Note maximale;Modifié (travail);Modifié (note)",
+                "Participant71;Ada Voss;k7@example.org;Remis;20,00;20,00;mercredi 3 mars 2027, 19:15;-");
+        you.run("grade lab3 in --roster roster.csv");
+        you.rules(RULES);
+        you.run("table --gradebook book.csv");
+        assertThat(you.lines("book.csv"))
+                .containsExactly(
+                        "Identifiant,Nom complet,Courriel,Note,Modifié (note)",
+                        "Participant71,Ada Voss,k7@example.org,16,-");
+    }
+
+    @Test
+    void aGradeAboveTheMaximumIsCutWithANote() {
+        you.run("grade lab3 in --roster roster.csv");
+        you.rules("corrections = [{ student = 'Ada Voss', lab = 'lab3', points = 5, why = 'bonus' }]");
+        assertThat(you.run("table --gradebook book.csv")).contains("gets 20 instead of 21 points");
+        assertThat(you.lines("book.csv")).containsExactly(RETURNED, "Participant 71,Ada Voss,av@example.org,20,-");
+    }
+
+    @Test
+    void newCodeDoesNotGetTheTimeOfAnOldWorksheet() {
+        you.rules(RULES);
+        you.run("grade lab3 in --roster roster.csv");
+        you.put("late" + UPLOAD, 50);
+        you.run("grade lab3 late");
+        assertThat(you.run("table")).contains("the deadline is not applied");
+        worksheet(71, "Friday, 5 March 2027, 7:15 PM");
+        assertThat(you.run("grade lab3 late --roster roster.csv")).contains("50 -> 30", "4 days late");
+        you.run("grade lab3 in");
+        assertThat(you.grades("lab3")).isEqualTo("30");
+    }
+}

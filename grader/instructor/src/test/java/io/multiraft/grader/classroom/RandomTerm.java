@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Enters random commands, and compares the table with a {@link TermModel} after each of them. */
+final class RandomTerm {
+    private final Instructor you;
+    private final Random random;
+    private final TermModel model = new TermModel();
+    private final Map<String, List<TermModel.Upload>> downloads = new HashMap<>();
+    private final List<Integer> unusedCode =
+            new ArrayList<>(IntStream.rangeClosed(0, 100).boxed().toList());
+    private final List<String> log = new ArrayList<>();
+
+    /** The last grades that the instructor was told. */
+    private final Map<String, String> told = new HashMap<>();
+
+    RandomTerm(Path folder, long seed) {
+        you = new Instructor(folder);
+        random = new Random(seed);
+        Collections.shuffle(unusedCode, random);
+        you.rules(
+                "deadlines = { lab3 = '2027-03-01 UTC', lab4 = '2027-03-01 UTC' }",
+                "late = { percent-per-day = 10, free-days = 1, max-days = 3 }");
+    }
+
+    void step() {
+        String lab = random.nextBoolean() ? "lab3" : "lab4";
+        String other = "results/" + (lab.equals("lab3") ? "lab4" : "lab3");
+        Map<String, String> untouched = withoutReports(other);
+        int kind = random.nextInt(model.labs.containsKey(lab) ? 7 : 4);
+        switch (kind) {
+            case 0, 1 -> assertNoGaps(lab, complete(lab, grade(lab)));
+            case 2 -> complete(lab, grade(lab) + " --part " + (1 + random.nextInt(2)) + "/2");
+            case 3 -> interrupt(lab);
+            case 4 -> merge(lab);
+            default -> regrade(lab);
+        }
+        assertThat(withoutReports(other)).as("the other lab after %s", log).isEqualTo(untouched);
+    }
+
+    /** Free days can change the grade of a later lab, but not its facts. */
+    private Map<String, String> withoutReports(String folder) {
+        return Maps.filterKeys(you.files(folder), name -> !name.equals("unreported.json"));
+    }
+
+    private String grade(String name) {
+        TermModel.Lab lab = model.labs.computeIfAbsent(name, any -> new TermModel.Lab());
+        String command = "grade " + name + " " + download(name);
+        if (lab.teams == null || random.nextInt(3) == 0) {
+            lab.teams = random.ints(TermModel.STUDENTS, 0, 3).boxed().toList();
+            writeRoster(lab);
+            command += " --roster roster.csv --teams Team";
+        }
+        if (lab.seed == 0 || random.nextInt(3) == 0) {
+            lab.seed = 1 + 20 * random.nextInt(3);
+            command += " --change-settings --seed " + lab.seed;
+        }
+        return command;
+    }
+
+    private void writeRoster(TermModel.Lab lab) {
+        you.write(
+                "roster.csv",
+                "ID,Team",
+                IntStream.range(0, TermModel.STUDENTS)
+                        .mapToObj(student -> TermModel.id(student) + ",T" + lab.teams.get(student))
+                        .collect(Collectors.joining("\n")));
+    }
+
+    /** A new download or a known one, with new uploads of any age and with some of another download. */
+    private String download(String lab) {
+        String name = lab + "-" + random.nextInt(4);
+        if (!downloads.containsKey(name)) {
+            List<TermModel.Upload> uploads =
+                    new ArrayList<>(downloads.getOrDefault(lab + "-" + random.nextInt(4), List.of()));
+            uploads.removeIf(upload -> random.nextBoolean());
+            for (int i = random.nextInt(3); i >= 0; i--) {
+                int code = unusedCode.remove(0);
+                uploads.add(new TermModel.Upload(
+                        random.nextInt(TermModel.STUDENTS), random.nextInt(6), code * 37 % 101, code));
+            }
+            uploads.forEach(upload -> you.put(
+                    lab,
+                    String.format(
+                            Locale.ROOT,
+                            "%s/L_%s_attempt_2027-03-%02d-%02d-%02d-00_a",
+                            name,
+                            TermModel.id(upload.student()),
+                            1 + upload.daysLate(),
+                            10 + upload.minute() / 60,
+                            upload.minute() % 60),
+                    upload.code(),
+                    random.nextInt(3)));
+            downloads.put(name, uploads);
+        }
+        model.labs.get(lab).uploads.addAll(downloads.get(name));
+        return name;
+    }
+
+    private void interrupt(String lab) {
+        you.gradingsLeft = random.nextInt(2);
+        String output = enter(lab, grade(lab));
+        you.gradingsLeft = Integer.MAX_VALUE;
+        if (you.exitCode == 0) {
+            assertChangesAreNamed(output);
+        }
+        model.cells().forEach((who, cell) -> told.putIfAbsent(who, cell.isEmpty() ? null : cell));
+    }
+
+    private void regrade(String lab) {
+        int student = random.nextInt(TermModel.STUDENTS);
+        TermModel.Upload upload = model.grades(student).get(lab).upload();
+        if (upload != null) {
+            int code = unusedCode.remove(0);
+            you.correct(lab, TermModel.id(student), code);
+            model.labs.get(lab).corrections.put(upload, code);
+            complete(lab, "regrade " + TermModel.id(student) + " --why appeal --lab " + lab);
+        }
+    }
+
+    private void merge(String lab) {
+        String machine = "machine" + log.size();
+        writeRoster(model.labs.get(lab));
+        you.run("grade " + lab + " " + download(lab) + " --roster roster.csv --seed " + model.labs.get(lab).seed
+                + " --part 1/" + (1 + random.nextInt(2)) + " --results " + machine);
+        assertThat(complete(lab, "merge " + machine)).doesNotContain("different");
+        assertThat(you.exitCode).isEqualTo(model.cells().containsValue("") ? 1 : 0);
+    }
+
+    /** Enters a command, and then repeats it. */
+    private String complete(String lab, String command) {
+        String output = enter(lab, command);
+        assertThat(you.exitCode).as(output).isLessThan(2);
+        assertChangesAreNamed(output);
+        Map<String, String> files = you.files("results");
+        you.enter(command);
+        assertThat(you.files("results"))
+                .as("after repeating the last of %s", log)
+                .isEqualTo(files);
+        assertThat(you.gradings).hasSize(command.startsWith("regrade") ? 1 : 0);
+        you.gradings.clear();
+        return output;
+    }
+
+    private String enter(String lab, String command) {
+        log.add(command);
+        String output = you.enter(command);
+        model.labs.get(lab).gradedCodeAndSeed.addAll(you.gradings);
+        you.gradings.clear();
+        Map<String, String> cells = new TreeMap<>();
+        you.table()
+                .rows()
+                .forEach(row ->
+                        row.grades().forEach((each, grade) -> cells.put(row.name() + ", " + each, grade.text())));
+        assertThat(cells).as("%s%n%s", log, output).isEqualTo(model.cells());
+        return output;
+    }
+
+    private void assertNoGaps(String lab, String output) {
+        assertThat(Maps.filterKeys(model.cells(), who -> who.endsWith(lab)))
+                .as(output)
+                .doesNotContainValue("");
+    }
+
+    private void assertChangesAreNamed(String output) {
+        model.cells().forEach((who, cell) -> {
+            String old = cell.isEmpty() ? told.get(who) : told.put(who, cell);
+            if (old == null || old.equals(cell)) {
+                assertThat(output).as("%s", log).doesNotContain(who + ": ");
+            } else {
+                assertThat(output)
+                        .as("%s", log)
+                        .contains(who + ": " + old + " -> " + (cell.isEmpty() ? "not graded yet" : cell) + " (");
+            }
+        });
+    }
+}

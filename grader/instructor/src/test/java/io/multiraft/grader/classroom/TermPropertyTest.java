@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import io.multiraft.grader.files.TemporaryFolder;
+import java.util.stream.IntStream;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
+
+/**
+ * In a {@link RandomTerm}, the table is that of a simple model, each changed grade is reported, repeating a command
+ * changes nothing, and a command for one lab changes nothing of another.
+ */
+class TermPropertyTest {
+    @Property(tries = 3, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void someTermsFollowTheModel(@ForAll long seed) {
+        play(seed, 10);
+    }
+
+    @Tag("release")
+    @Property(tries = 60, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void manyTermsFollowTheModel(@ForAll long seed) {
+        play(seed, 20);
+    }
+
+    private static void play(long seed, int commands) {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
+            RandomTerm term = new RandomTerm(folder.path(), seed);
+            IntStream.range(0, commands).forEach(command -> term.step());
+        }
+    }
+}
