@@ -137,4 +137,20 @@ class MoodleTest {
         you.run("grade lab3 in");
         assertThat(you.grades("lab3")).isEqualTo("30");
     }
+
+    @Test
+    void feedbackForAGroupHasTheNumberOfTheGroup() {
+        you.write(
+                "roster.csv",
+                "Identifier,Full name,Status,Group,Grade,Maximum grade,Last modified (grade)",
+                "Participant 71,Ada Voss,,Red,,20,-",
+                "Participant 5,Ben Okoro,,Blue,,20,-");
+        you.put("groups/Red_5_assignsubmission_file", 80);
+        you.run("grade lab3 groups --roster roster.csv");
+        you.run("feedback --to back.zip");
+        assertThat(DownloadArchive.pathsInZip(you.path("back.zip")))
+                .singleElement()
+                .asString()
+                .startsWith("Ada Voss_5_assignsubmission_file_");
+    }
 }

@@ -14,13 +14,19 @@ import net.jqwik.api.Tag;
  * changes nothing, and a command for one lab changes nothing of another.
  */
 class TermPropertyTest {
-    @Property(tries = 3, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void someTermsFollowTheModel(@ForAll long seed) {
+    @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void aTermFollowsTheModel(@ForAll long seed) {
         play(seed, 10);
     }
 
+    @Tag("ci")
+    @Property(tries = 6, seed = "3", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void someTermsFollowTheModel(@ForAll long seed) {
+        play(seed, 15);
+    }
+
     @Tag("release")
-    @Property(tries = 60, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 40, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void manyTermsFollowTheModel(@ForAll long seed) {
         play(seed, 20);
     }

@@ -48,10 +48,12 @@ final class FeedbackArchive {
         this.lab = lab;
         pageName = lab.name() + "-feedback.html";
         students = lab.roster().map(Roster::byKey).orElse(Map.of());
-        hasWorksheet = lab.roster()
-                .filter(roster -> roster.worksheet().isPresent()
-                        && lab.fitsWorksheet(roster).orElse(lab.facts().ownsRoster()))
-                .isPresent();
+        // with group folders, Moodle would take the number of a participant for that of a group
+        hasWorksheet = lab.facts().attempts().stream().noneMatch(FeedbackArchive::isGroupFolder)
+                && lab.roster()
+                        .filter(roster -> roster.worksheet().isPresent()
+                                && lab.fitsWorksheet(roster).orElse(lab.facts().ownsRoster()))
+                        .isPresent();
         rows.forEach(row -> inMoodle(row).or(() -> inCanvas(row)).ifPresent(name -> entries.put(row.name(), name)));
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("an archive needs the numbers of Moodle or Canvas, but no download of "
@@ -62,9 +64,14 @@ final class FeedbackArchive {
         }
     }
 
+    private static boolean isGroupFolder(Attempt attempt) {
+        return attempt.origin().label().platform() == Label.Platform.MOODLE
+                && (attempt.origin().team() != null || attempt.origin().owners().size() > 1);
+    }
+
     private Optional<String> inMoodle(Row row) {
         Optional<Attempt> upload = newestUpload(row, Label.Platform.MOODLE, attempt -> isOwn(attempt, row));
-        if (upload.filter(attempt -> attempt.origin().owners().size() > 1).isPresent()) {
+        if (upload.filter(FeedbackArchive::isGroupFolder).isPresent()) {
             notes.add("the download has one folder for each group, so its members get each other's pages");
             return upload.map(
                     attempt -> inMoodle(row, attempt.origin().label().account()) + plain(row.name()) + "-" + pageName);

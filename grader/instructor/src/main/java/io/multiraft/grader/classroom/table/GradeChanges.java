@@ -79,22 +79,32 @@ public final class GradeChanges {
         }
     }
 
-    /** Stores the earlier grades that differ from those of {@code now}, in case that the command does not end. */
+    /**
+     * Stores the earlier grades that have changed by {@code now} or still may, in case the command does not end. A
+     * missing result can also change the student's other labs, through the free days.
+     */
     public void remember(GradeTable now) {
-        store(now, (old, grade) -> !old.grade().equals(grade.text()));
+        store(
+                now,
+                (row, lab) -> !earlier.get(lab)
+                                .get(row.name())
+                                .grade()
+                                .equals(row.grades().get(lab).text())
+                        || row.grades().entrySet().stream()
+                                .anyMatch(grade -> grade.getKey().compareTo(lab) < 0
+                                        && grade.getValue().isPending()));
     }
 
     /** Forgets the earlier grades, except where the new one is not known yet. */
     public void markAsReported(GradeTable now) {
-        store(now, (old, grade) -> grade.isPending());
+        store(now, (row, lab) -> row.grades().get(lab).isPending());
     }
 
-    private void store(GradeTable now, BiPredicate<Basis, LabGrade> isKept) {
+    private void store(GradeTable now, BiPredicate<Row, String> isKept) {
         earlier.forEach((lab, grades) -> {
             SortedMap<String, Basis> kept = new TreeMap<>();
             now.rows().stream()
-                    .filter(row -> grades.containsKey(row.name())
-                            && isKept.test(grades.get(row.name()), row.grades().get(lab)))
+                    .filter(row -> grades.containsKey(row.name()) && isKept.test(row, lab))
                     .forEach(row -> kept.put(row.name(), grades.get(row.name())));
             if (kept.isEmpty()) {
                 FileAccess.runUnchecked(() -> Files.deleteIfExists(file(lab)));
