@@ -160,6 +160,7 @@ class AttemptsTest {
                 "days-late.lab3 = { 1001 = 6, 1002 = 2 }",
                 "days-late.lab4 = { 1001 = 2, 1002 = 2 }");
         assertThat(you.grades("lab4")).isEqualTo("100,100");
+        assertThat(you.run("table")).contains("uses no free days").doesNotContain("20%");
         you.correct("lab3", "1002", 50);
         assertThat(you.run("regrade 1002 --why typo")).contains("lab4: 100 -> 80 (2 days late: -20%)");
     }

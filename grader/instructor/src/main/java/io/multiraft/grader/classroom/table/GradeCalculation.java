@@ -136,9 +136,10 @@ final class GradeCalculation {
         }
         Lateness.Delay delay = lateness.of(key, choices.get(key).get(lab));
         double left = freeDays.get(key);
-        boolean hasPoints =
-                (grade.points() > 0 || grade.isPending()) && rules.late().leavesPoints(delay.days(), left);
-        double used = hasPoints ? Math.min(delay.days(), left) : 0;
+        double used = rules.late().leavesPoints(delay.days(), left) ? Math.min(delay.days(), left) : 0;
+        if (used > 0 && grade.points() == 0 && !grade.isPending()) {
+            return grade.with(0, Text.of("feedback.late-without-points", delay.text()));
+        }
         freeDays.put(key, left - used);
         return grade.late(delay, rules.late(), used);
     }

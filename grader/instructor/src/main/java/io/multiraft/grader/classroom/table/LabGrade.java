@@ -117,8 +117,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
             return grade;
         }
         double percent = rule.percent(delay.days(), freeDaysUsed);
-        String days = Numbers.exact(delay.days());
-        Text late = delay.days() == 1 ? Text.of("feedback.one-day-late") : Text.of("feedback.days-late", days);
+        Text late = delay.text();
         if (freeDaysUsed > 0) {
             late = Text.of("feedback.free-days", late, Numbers.exact(freeDaysUsed));
         }

@@ -22,7 +22,11 @@ final class Lateness {
      *
      * @param remark what is known besides the number of days; may be empty
      */
-    record Delay(double days, Text remark) {}
+    record Delay(double days, Text remark) {
+        Text text() {
+            return days == 1 ? Text.of("feedback.one-day-late") : Text.of("feedback.days-late", Numbers.exact(days));
+        }
+    }
 
     private final String lab;
     private final GradingRules rules;
