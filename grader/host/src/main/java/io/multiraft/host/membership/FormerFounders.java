@@ -12,7 +12,7 @@ import java.util.List;
  */
 record FormerFounders(Member member, Network network) {
     /** Less than any {@link AdmissionRule#delay} of founders. */
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** Greets them now, and for as long as the server runs. Whatever answers there has no say in the group. */
     void greetRegularly() {

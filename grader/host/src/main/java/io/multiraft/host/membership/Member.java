@@ -54,6 +54,7 @@ final class Member {
     private Identity identity;
     private Duration startedAt = Duration.ZERO;
     private Runnable onSettled = () -> {};
+    private boolean isSettled;
 
     /** The best informed member that has replied while this server waits to join. */
     private Optional<Identity> contact = Optional.empty();
@@ -85,7 +86,16 @@ final class Member {
         onSettled = whenSettled;
         startedAt = network.now();
         new FormerFounders(this, network).greetRegularly();
+        network.schedule(FormerFounders.INTERVAL, this::greetUntilSettled);
         runRound();
+    }
+
+    /** Raft's calls reach peers in their listening period. But one unreachable peer can delay its start for longer than that. */
+    private void greetUntilSettled() {
+        if (!isSettled && isAdmitted(identity) && identity.hasCurrent()) {
+            peers().forEach(address -> network.greet(greeting().setTo(address).build(), answer -> {}));
+            network.schedule(FormerFounders.INTERVAL, this::greetUntilSettled);
+        }
     }
 
     /** Stores a changed identity, and lets the peers learn of it. */
@@ -277,9 +287,9 @@ final class Member {
                 .filter(address -> !replies.containsKey(address) || !met.contains(address))
                 .forEach(this::greetSoon);
         absent.addAll(conflicts.keySet());
-        if (!advanceStart(replies, absent) && !admissionRounds.isClaiming()) {
+        if (!advanceStart(replies, absent) && !admissionRounds.isClaiming() && !isSettled) {
+            isSettled = true;
             onSettled.run();
-            onSettled = () -> {};
         }
         network.schedule(admissionRounds.isClaiming() ? Duration.ZERO : ROUND_INTERVAL, this::runRound);
     }

@@ -57,6 +57,22 @@ class ChangingMembersTest {
     }
 
     @Test
+    void aMemberThatStillWaitsForAnUnreachablePeerStopsEmptyFounders() {
+        Group group = cluster.addGroup(Kind.KV, 2);
+        group.founders.forEach(SimulatedServer::start);
+        SimulatedServer member = group.add();
+        SimulatedServer unreachable = group.add();
+        group.servers.forEach(SimulatedServer::stop);
+        cluster.hosts.simulation().cut(member.address, unreachable.address);
+        member.start();
+        cluster.run(0.1);
+        group.founders.forEach(SimulatedServer::wipe);
+        group.founders.forEach(SimulatedServer::start);
+        cluster.run(8);
+        assertThat(group.founders).noneMatch(SimulatedServer::isAdmitted);
+    }
+
+    @Test
     void aRemovedFounderBeginsAnotherClusterOnlyWithFirstStart() {
         Group group = start(Kind.KV);
         SimulatedServer founder = group.founders.get(0);
