@@ -153,4 +153,13 @@ class MoodleTest {
                 .asString()
                 .startsWith("Ada Voss_5_assignsubmission_file_");
     }
+
+    @Test
+    void aWorksheetWhoseColumnsWereMovedIsNotFilled() {
+        you.write("moved.csv", "Full name,Identifier,Maximum grade,Grade", "Ada Voss,Participant 71,20,");
+        you.run("grade lab3 in --roster moved.csv");
+        assertThat(you.run(2, "table --gradebook book.csv")).contains("download it again");
+        you.run("table --gradebook book.csv --roster roster.csv");
+        assertThat(you.lines("book.csv")).containsExactly(RETURNED, "Participant 71,Ada Voss,av@example.org,20,-");
+    }
 }

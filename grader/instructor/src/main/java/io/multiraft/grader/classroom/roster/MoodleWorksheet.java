@@ -19,6 +19,7 @@ public record MoodleWorksheet(int grade, int submitted, int graded) {
     /** Begins the account that stands for a participant, whatever the language of the worksheet is. */
     public static final String PARTICIPANT = "Participant ";
 
+    private static final String MAXIMUM_TITLE = "Maximum [Gg]rade|Scale";
     private static final Pattern IDENTIFIER = Pattern.compile("(\\D{2,}\\d+)?");
     private static final Pattern MAXIMUM = Pattern.compile("\\d+([.,]\\d+)?");
     private static final Pattern TIME = Pattern.compile("-?|.*\\d[:.]\\d\\d.*");
@@ -27,13 +28,14 @@ public record MoodleWorksheet(int grade, int submitted, int graded) {
     static Optional<MoodleWorksheet> of(List<String> header, List<List<String>> rows) {
         if (rows.isEmpty() || !allMatch(rows, 0, IDENTIFIER)) {
             return Optional.empty();
-        } else if (header.indexOf("Identifier") == 0
-                && header.contains("Grade")
-                && header.stream().anyMatch(title -> title.matches("Maximum [Gg]rade|Scale"))) {
-            return Optional.of(new MoodleWorksheet(
-                    header.indexOf("Grade"),
-                    header.indexOf("Last modified (submission)"),
-                    header.indexOf("Last modified (grade)")));
+        } else if (hasEnglishTitles(header)) {
+            List<String> titles =
+                    header.stream().map(title -> Words.of(title).joined()).toList();
+            int grade = header.indexOf("Grade");
+            return header.indexOf("Identifier") == 0 && cell(header, grade + 1).matches(MAXIMUM_TITLE)
+                    ? Optional.of(new MoodleWorksheet(
+                            grade, titles.indexOf("lastmodifiedsubmission"), titles.indexOf("lastmodifiedgrade")))
+                    : Optional.empty();
         }
         List<Integer> times = IntStream.range(0, header.size())
                 .filter(i -> i > 3 && header.get(i).matches(".+[(（].+[)）]") && allMatch(rows, i, TIME))
@@ -48,6 +50,13 @@ public record MoodleWorksheet(int grade, int submitted, int graded) {
                 .mapToObj(maximum -> new MoodleWorksheet(
                         maximum - 1, times.size() > 1 ? times.get(0) : -1, times.get(Math.min(1, times.size() - 1))))
                 .reduce((first, last) -> last);
+    }
+
+    /** Whether these are the titles of an English worksheet, in any order. */
+    public static boolean hasEnglishTitles(List<String> header) {
+        return header.contains("Identifier")
+                && header.contains("Grade")
+                && header.stream().anyMatch(title -> title.matches(MAXIMUM_TITLE));
     }
 
     private static boolean allMatch(List<List<String>> rows, int column, Pattern pattern) {

@@ -48,6 +48,10 @@ public final class Gradebook {
         labs = request.labs(table.term());
         roster = request.roster(table.term(), labs);
         worksheet = roster.worksheet();
+        if (worksheet.isEmpty() && MoodleWorksheet.hasEnglishTitles(roster.header())) {
+            throw new IllegalArgumentException("the columns or identifiers of Moodle's worksheet were changed;"
+                    + " download it again, and add --roster FILE");
+        }
         isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
         rows = Maps.uniqueIndex(table.rows(), Row::name);
     }
