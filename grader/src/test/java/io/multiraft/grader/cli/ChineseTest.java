@@ -76,7 +76,7 @@ class ChineseTest {
         LabCommand chinese = grade("zh");
 
         assertThat(folder.resolve(RAFT_NODE)).content().contains("\"在新任期发起选举\"", "// TODO 1C 服务器启动时");
-        assertThat(chinese.out()).contains("未开始", "返回过半数所需的节点数");
+        assertThat(chinese.out()).contains("未开始", "返回超过半数所需的节点数");
         assertChineseWithTheSameJson(chinese, english);
     }
 
