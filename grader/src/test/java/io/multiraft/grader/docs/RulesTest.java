@@ -58,6 +58,10 @@ class RulesTest {
                 .replace("## ", "#")
                 .replace(' ', '-');
         assertThat(step.handout()).endsWith(anchor);
+        if (section.contains("<sub>")) {
+            step.rules().keySet().forEach(rule -> assertThat(section).containsOnlyOnce("<sub>" + rule + "</sub>"));
+            return;
+        }
         assertThat(step.rules().keySet().stream().filter(rule -> rule.matches(".*\\.\\d+")))
                 .containsExactlyInAnyOrderElementsOf(RULE.matcher(section.substring(section.indexOf(BEFORE_RULES)))
                         .results()
