@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Distinguishes code under test from the rest of the program in stack traces. */
+/** Distinguishes code under test from the rest of the program in stack traces and among objects. */
 public final class CodeUnderTest {
     private static final Pattern CLASSES = Pattern.compile("io\\.multiraft\\.(lab\\d|solutions)\\..*");
 
@@ -17,6 +17,22 @@ public final class CodeUnderTest {
     private static final int MAX_CALLERS = 3;
 
     private CodeUnderTest() {}
+
+    /**
+     * Whether a page may show the fields of {@code type}. This holds for a student's classes. It holds for those of the
+     * reference only if they were compiled from sources, and no layer is a student's.
+     */
+    public static boolean showsFields(Class<?> type) {
+        return type.getClassLoader() instanceof LayerClassLoader loader && loader.showsFields();
+    }
+
+    /** Whether {@code type} belongs to the code that students are given. */
+    public static boolean isGiven(Class<?> type) {
+        String name = type.getName();
+        return name.startsWith("io.multiraft.")
+                && !name.startsWith("io.multiraft.grader.")
+                && !CLASSES.matcher(name).matches();
+    }
 
     /** The innermost frame that belongs to code under test. */
     public static Optional<StackTraceElement> innermostFrame(List<StackTraceElement> frames) {

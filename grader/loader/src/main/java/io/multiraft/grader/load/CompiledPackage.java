@@ -7,4 +7,15 @@ package io.multiraft.grader.load;
  * @param folder root folder of the class files
  * @param packageName package of the classes, for example {@code io.multiraft.lab1}
  */
-public record CompiledPackage(String folder, String packageName) {}
+public record CompiledPackage(String folder, String packageName) {
+    /** Ends the name of a folder whose classes come from a {@link ReferenceJar}. */
+    static final String PUBLISHED = "-published";
+
+    boolean belongsToReference() {
+        return packageName.startsWith(SourceTree.REFERENCE_PACKAGES);
+    }
+
+    boolean wasPublished() {
+        return folder.endsWith(PUBLISHED);
+    }
+}

@@ -37,7 +37,8 @@ public final class Implementations {
 
     /** Loads the layers from compiled classes. */
     public Implementations(CompiledLayers classes) {
-        this.source = loadingFrom(layer -> classes.layers().get(layer));
+        boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
+        this.source = loadingFrom(layer -> classes.layers().get(layer), /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
     }
 
@@ -47,12 +48,15 @@ public final class Implementations {
         this.layers = Set.of(Layer.values());
     }
 
-    private static Source loadingFrom(Function<Layer, CompiledPackage> packageOf) {
+    private static Source loadingFrom(Function<Layer, CompiledPackage> packageOf, boolean showsReference) {
         Map<CompiledPackage, LayerClassLoader> loaders = new HashMap<>();
         return type -> loaders.computeIfAbsent(
                         packageOf.apply(Layer.providing(type)),
                         key -> new LayerClassLoader(
-                                Path.of(key.folder()), key.packageName(), Implementations.class.getClassLoader()))
+                                        Path.of(key.folder()),
+                                        key.packageName(),
+                                        Implementations.class.getClassLoader())
+                                .showingFields(!key.belongsToReference() || (showsReference && !key.wasPublished())))
                 .createFactory(type);
     }
 
@@ -69,7 +73,8 @@ public final class Implementations {
         }
         LayerCompiler compiler = new LayerCompiler(home());
         ImplementationChoice finalChoice = choice;
-        return new Implementations(loadingFrom(layer -> compiler.compile(finalChoice, layer)));
+        return new Implementations(
+                loadingFrom(layer -> compiler.compile(finalChoice, layer), /* showsReference= */ false));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.text.Text;
 import java.lang.reflect.InvocationTargetException;
@@ -29,6 +30,7 @@ final class LayerClassLoader extends URLClassLoader {
 
     private final Path classes;
     private final String ownPackage;
+    private boolean showsFields;
 
     /**
      * Creates a class loader for the package {@code ownPackage} in the folder {@code classes}.
@@ -57,6 +59,16 @@ final class LayerClassLoader extends URLClassLoader {
             }
             return super.loadClass(name, resolve);
         }
+    }
+
+    /** Sets whether pages may show the fields of this package's objects. Must be called before a factory is created. */
+    LayerClassLoader showingFields(boolean shows) {
+        showsFields = shows;
+        return this;
+    }
+
+    boolean showsFields() {
+        return showsFields;
     }
 
     private boolean replacesFrameworkClass(String name) {
@@ -88,7 +100,13 @@ final class LayerClassLoader extends URLClassLoader {
         return factory.cast(Proxy.newProxyInstance(
                 factory.getClassLoader(), new Class<?>[] {factory}, (proxy, method, arguments) -> {
                     try {
-                        return method.invoke(instantiate(factory, type), arguments);
+                        F instance = instantiate(factory, type);
+                        if (method.getReturnType() == void.class) {
+                            CreatedObjects.add(instance); // the warm-up is its own factory
+                        }
+                        Object created = method.invoke(instance, arguments);
+                        CreatedObjects.add(created);
+                        return created;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

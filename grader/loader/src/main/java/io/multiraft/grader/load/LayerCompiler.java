@@ -152,7 +152,7 @@ public final class LayerCompiler {
     /** Compiles the chosen implementation of {@code layer}. */
     public CompiledPackage compile(ImplementationChoice choice, Layer layer) {
         return publishedReference(choice.of(layer), layer)
-                .map(jar -> cached(jar.packageName(), jar.hash(), jar::extract))
+                .map(jar -> cached(jar.packageName(), jar.hash() + CompiledPackage.PUBLISHED, jar::extract))
                 .orElseGet(() -> compile(SourceTree.of(home, choice.of(layer), layer)));
     }
 

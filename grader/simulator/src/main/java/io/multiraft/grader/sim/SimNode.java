@@ -65,6 +65,7 @@ public final class SimNode {
     private boolean paused;
     private long syncCount;
     private NodePort port;
+    private final List<Object> objects = new ArrayList<>();
     private MemoryStorage storage;
     final Deque<MailboxEntry> mailbox = new ArrayDeque<>();
 
@@ -153,8 +154,15 @@ public final class SimNode {
         return nodeFactory;
     }
 
-    NodePort port() {
-        return port;
+    /** What the factories of the code under test have created while the node started; nothing if it is down. */
+    public List<Object> objectsUnderTest() {
+        return List.copyOf(objects);
+    }
+
+    List<NodeEffect> deliver(NodeEvent event, long now) {
+        return event instanceof NodeEvent.Start
+                ? CreatedObjects.collect(objects::add, () -> port.deliver(event, localTime(now)))
+                : port.deliver(event, localTime(now));
     }
 
     /** The timer with this name; it is created if it does not exist. */
@@ -172,7 +180,10 @@ public final class SimNode {
         incarnation++;
         storage = new MemoryStorage(durableImage);
         this.seed = seed;
-        port = new NodeRuntime(address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation));
+        port = CreatedObjects.collect(
+                objects::add,
+                () -> new NodeRuntime(
+                        address, nodeFactory, storage, SimRandom.of(seed, 0x4E4F4445, number, incarnation)));
         clockBaseLocal = 0;
         clockBaseVirtual = now;
         clockPermille = 1000;
@@ -194,6 +205,7 @@ public final class SimNode {
         lastSent = null;
         laterReply = null;
         port = null;
+        objects.clear();
         storage = null;
     }
 

@@ -332,7 +332,7 @@ public final class Simulation {
         runningNode = node;
         try {
             CallbackFailure.reset();
-            List<NodeEffect> effects = node.port().deliver(entry.event(), node.localTime(now));
+            List<NodeEffect> effects = node.deliver(entry.event(), now);
             CallbackFailure.rethrow();
             return effects;
         } catch (Throwable e) {

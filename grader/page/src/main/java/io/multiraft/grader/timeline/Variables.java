@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterators;
+import io.multiraft.grader.load.CodeUnderTest;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Reads the fields of objects under test, as rows such as {@code Replica.waiters[3]} with a value each. It runs none of
+ * their code, and never looks into an object of the grader. The number, depth and length of the rows are limited.
+ */
+public final class Variables {
+    static final int MAX_ROWS = 200;
+    static final int MAX_LENGTH = 240;
+    private static final int MAX_DEPTH = 5;
+
+    /** Of a longer collection, only the first and the last elements are shown. */
+    private static final int FIRST_ELEMENTS = 4;
+
+    private static final int LAST_ELEMENTS = 8;
+
+    /** The last elements are not shown if it takes more steps than this to reach them. */
+    private static final int MAX_SKIPPED = 2_000;
+
+    private static final String MORE = "…";
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            try {
+                return Stream.of(type.getDeclaredFields())
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+                        .filter(Field::trySetAccessible)
+                        .toList();
+            } catch (LinkageError e) {
+                return List.of(); // the type of a field is not available to the code under test
+            }
+        }
+    };
+
+    private final Predicate<Class<?>> isShown;
+    private final Map<String, String> rows = new LinkedHashMap<>();
+
+    /** The objects whose fields have rows, with the name of each. */
+    private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
+
+    private Variables(Predicate<Class<?>> isShown) {
+        this.isShown = isShown;
+    }
+
+    /** The rows of those {@code objects} whose fields {@linkplain CodeUnderTest#showsFields may be shown}. */
+    public static Map<String, String> of(List<Object> objects) {
+        return of(objects, CodeUnderTest::showsFields);
+    }
+
+    static Map<String, String> of(List<Object> objects, Predicate<Class<?>> isShown) {
+        Variables variables = new Variables(isShown);
+        List<Object> roots = objects.stream().filter(variables::isOwn).toList();
+        roots.forEach(root -> variables.names.put(root, nameOf(root.getClass())));
+        roots.forEach(root -> variables.addFields(nameOf(root.getClass()), root, 0));
+        return variables.rows;
+    }
+
+    private boolean isOwn(Object value) {
+        return value != null
+                && !(value instanceof Enum)
+                && !value.getClass().isArray()
+                && !value.getClass().isHidden()
+                && isShown.test(value.getClass());
+    }
+
+    private static boolean isGivenRecord(Class<?> type) {
+        return type.isRecord() && CodeUnderTest.isGiven(type);
+    }
+
+    private static String nameOf(Class<?> type) {
+        return type.isAnonymousClass()
+                ? type.getName().substring(type.getName().lastIndexOf('.') + 1)
+                : type.getSimpleName();
+    }
+
+    private void forEachField(Object object, BiConsumer<Field, Object> action) {
+        for (Class<?> type = object.getClass();
+                isShown.test(type) || isGivenRecord(type);
+                type = type.getSuperclass()) {
+            for (Field field : FIELDS.get(type)) {
+                try {
+                    action.accept(field, LibraryValues.unwrap(field.get(object)));
+                } catch (IllegalAccessException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        }
+    }
+
+    private void addFields(String name, Object object, int depth) {
+        forEachField(object, (field, value) -> add(name + "." + field.getName(), value, field, depth + 1));
+    }
+
+    private void add(String name, Object value, Field field, int depth) {
+        if (rows.size() > MAX_ROWS || isCollaborator(value, field)) {
+            return;
+        }
+        Collection<?> elements = value == null || value instanceof byte[]
+                ? List.of()
+                : LibraryValues.elements(value, field).orElse(List.of());
+        if (isOwn(value) && depth < MAX_DEPTH && names.putIfAbsent(value, name) == null) {
+            if (value.getClass() != field.getType()
+                    || FIELDS.get(value.getClass()).isEmpty()) {
+                put(name, nameOf(value.getClass()));
+            }
+            addFields(name, value, depth);
+        } else if (elements.isEmpty()
+                || (!(value instanceof Map)
+                        && LibraryValues.isScalar(elements.iterator().next()))) {
+            put(name, line(value, field));
+        } else {
+            put(name, "size=" + elements.size());
+            forSome(
+                    elements,
+                    (element, position) -> {
+                        if (value instanceof Map && element instanceof Map.Entry<?, ?> entry) {
+                            put(name + "[" + line(entry.getKey(), field) + "]", line(entry.getValue(), field));
+                        } else {
+                            put(name + "[" + position + "]", line(element, field));
+                        }
+                    },
+                    () -> put(name + "[" + MORE + "]", MORE));
+        }
+    }
+
+    /** Whether the field only connects the object to another layer or to the framework, such as its context. */
+    private boolean isCollaborator(Object value, Field field) {
+        return value != null
+                && field.getType().isInterface()
+                && CodeUnderTest.isGiven(field.getType())
+                && (names.containsKey(value)
+                        || !(isOwn(value) || value instanceof Enum || isGivenRecord(value.getClass())));
+    }
+
+    private void put(String name, String text) {
+        if (rows.size() >= MAX_ROWS) {
+            rows.put(MORE, MORE);
+        } else if (rows.putIfAbsent(name, text) != null) {
+            put(name + "'", text); // different keys can look the same
+        }
+    }
+
+    private static void forSome(Collection<?> elements, ObjIntConsumer<Object> action, Runnable onGap) {
+        int size = elements.size();
+        Iterator<?> iterator = elements.iterator();
+        for (int position = 0; position < size; position++) {
+            if (position == FIRST_ELEMENTS && size > FIRST_ELEMENTS + LAST_ELEMENTS) {
+                onGap.run();
+                position = size - LAST_ELEMENTS;
+                if (elements instanceof List<?> list) {
+                    iterator = list.listIterator(position);
+                } else if (size <= MAX_SKIPPED) {
+                    Iterators.advance(iterator, position - FIRST_ELEMENTS);
+                } else {
+                    return;
+                }
+            }
+            action.accept(iterator.next(), position);
+        }
+    }
+
+    private String line(Object value, Field field) {
+        StringBuilder line = new StringBuilder();
+        append(line, value, field, 0);
+        return Ascii.truncate(line, MAX_LENGTH, MORE);
+    }
+
+    private void append(StringBuilder line, Object wrapped, Field field, int depth) {
+        if (line.length() > MAX_LENGTH) {
+            return;
+        }
+        Object value = LibraryValues.unwrap(wrapped);
+        Optional<String> text = LibraryValues.text(value);
+        if (text.isPresent()) {
+            line.append(text.get());
+        } else if (names.containsKey(value)) {
+            line.append("→ ").append(names.get(value));
+        } else if (depth == MAX_DEPTH) {
+            line.append(MORE);
+        } else if (isOwn(value) || isGivenRecord(value.getClass())) {
+            int start = line.append(nameOf(value.getClass())).append('{').length();
+            forEachField(value, (inner, content) -> {
+                if (!isCollaborator(content, inner)) {
+                    append(separated(line, start).append(inner.getName()).append('='), content, inner, depth + 1);
+                }
+            });
+            line.append('}');
+        } else {
+            // the declared type, because the name of the actual class could tell something about the test
+            LibraryValues.elements(value, field)
+                    .ifPresentOrElse(
+                            elements -> appendElements(line, elements, value instanceof Map, field, depth + 1),
+                            () -> line.append('<')
+                                    .append(field.getType().isInstance(value) ? nameOf(field.getType()) : MORE)
+                                    .append('>'));
+        }
+    }
+
+    private void appendElements(StringBuilder line, Collection<?> elements, boolean isMap, Field field, int depth) {
+        int start = line.append(isMap ? '{' : '[').length();
+        forSome(
+                elements,
+                (element, position) -> {
+                    if (isMap && element instanceof Map.Entry<?, ?> entry) {
+                        append(separated(line, start), entry.getKey(), field, depth);
+                        append(line.append('='), entry.getValue(), field, depth);
+                    } else {
+                        append(separated(line, start), element, field, depth);
+                    }
+                },
+                () -> separated(line, start).append(MORE));
+        line.append(isMap ? '}' : ']');
+        if (elements.size() > FIRST_ELEMENTS + LAST_ELEMENTS) {
+            line.append(" size=").append(elements.size());
+        }
+    }
+
+    private static StringBuilder separated(StringBuilder line, int start) {
+        return line.length() > start ? line.append(", ") : line;
+    }
+}
