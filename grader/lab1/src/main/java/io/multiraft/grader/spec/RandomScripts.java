@@ -49,11 +49,11 @@ public final class RandomScripts {
             case 0, 1 -> addWait();
             case 2, 3 -> addLeader(Optional.empty());
             case 4, 5 ->
-                script.ask(
+                script.add(new ScriptStep.Ask(
                         peer(),
                         random.chancePermille(750) ? Script.Ballot.PRE_VOTE : Script.Ballot.VOTE,
                         random.nextInt(4) - 1,
-                        random.nextInt(3) - 1);
+                        random.nextInt(3) - 1));
             case 6 -> script.awaitPreVote();
             case 7, 8, 9 -> script.repeat(1 + random.nextInt(3), same -> addAnswer());
             case 10 -> script.elect();
@@ -70,8 +70,8 @@ public final class RandomScripts {
             case 3 -> script.connect(Script.Link.HEARTBEATS_ONLY, 2).propose().transfer(2);
             case 4, 5 -> script.propose();
             case 6 -> addWait();
-            case 7 -> script.timeoutNow(random.chancePermille(300));
-            case 8 -> script.ask(peer(), Script.Ballot.VOTE_FOR_TRANSFER, 1, random.nextInt(3) - 1);
+            case 7 -> script.add(new ScriptStep.TimeoutNow(random.chancePermille(300)));
+            case 8 -> script.add(new ScriptStep.Ask(peer(), Script.Ballot.VOTE_FOR_TRANSFER, 1, random.nextInt(3) - 1));
             default -> addLink();
         }
     }
@@ -83,7 +83,7 @@ public final class RandomScripts {
             case 2, 3, 4 -> script.add(new ScriptStep.Change(change()));
             case 5 ->
                 script.change(MemberChange.Kind.ADD_LEARNER, server)
-                        .waitFor(1 + random.nextInt(3))
+                        .waitHeartbeats(1 + random.nextInt(3))
                         .change(MemberChange.Kind.PROMOTE, server);
             case 6 -> script.change(MemberChange.Kind.REMOVE, server);
             case 7, 8 -> addLeader(Optional.of(change()));
@@ -96,7 +96,7 @@ public final class RandomScripts {
     }
 
     private void addWait() {
-        script.waitFor(WAITS[random.nextInt(WAITS.length)]);
+        script.waitHeartbeats(WAITS[random.nextInt(WAITS.length)]);
     }
 
     private void addLeader(Optional<MemberChange> change) {

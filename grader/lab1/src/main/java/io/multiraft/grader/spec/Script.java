@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.peer;
+
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.node.Address;
 import io.multiraft.raft.MemberChange;
@@ -80,33 +83,26 @@ public final class Script {
     }
 
     /** This many heartbeat intervals pass. An election timeout is 4 to 8 of them. */
-    public Script waitFor(int heartbeats) {
+    public Script waitHeartbeats(int heartbeats) {
         return add(new ScriptStep.Wait(heartbeats));
     }
 
-    /** n2 leads, and sends this many new commands and a commit index that covers them. */
-    public Script follow(int commands) {
-        return add(new ScriptStep.Lead(2, 0, Optional.empty(), commands, true, false));
+    /** n1 receives a request of a leader. */
+    public Script receive(Peer.LeaderRequest request) {
+        return add(new ScriptStep.Lead(
+                request.sender(),
+                request.lacking(),
+                request.change(),
+                request.commands(),
+                request.commits(),
+                request.isSnapshot()));
     }
 
-    /** A new leader, {@code n<peer>}, replaces the last entries of n1 with a command. */
-    public Script overwrite(int peer, int entries) {
-        return add(new ScriptStep.Lead(peer, entries, Optional.empty(), 1, false, false));
-    }
-
-    /** n2 leads, and sends an entry that changes the members. */
-    public Script receiveChange(MemberChange.Kind kind, int server, boolean isCommitted) {
-        return add(new ScriptStep.Lead(2, 0, Optional.of(changeOf(kind, server)), 0, isCommitted, false));
-    }
-
-    /** n2 leads without the last {@code lacking} entries of n1, and sends a snapshot after these new entries. */
-    public Script receiveSnapshot(int lacking, Optional<MemberChange> change, int commands) {
-        return add(new ScriptStep.Lead(2, lacking, change, commands, true, true));
-    }
-
-    /** A peer asks for a vote. Its term and its last index are relative to those of n1. */
-    public Script ask(int peer, Ballot ballot, int termAhead, int entriesAhead) {
-        return add(new ScriptStep.Ask(peer, ballot, termAhead, entriesAhead));
+    /** n1 receives a request for its vote or pre-vote. */
+    public Script receive(Peer.CandidateRequest request) {
+        Peer.Candidate candidate = request.candidate();
+        return add(new ScriptStep.Ask(
+                candidate.sender(), request.ballot(), candidate.termsAhead(), request.entriesAhead()));
     }
 
     /** Time passes until n1 sends PreVote. */
@@ -155,9 +151,14 @@ public final class Script {
         return add(new ScriptStep.Transfer(target));
     }
 
-    /** The leader that n1 follows, or one of an older term, sends TimeoutNow. */
-    public Script timeoutNow(boolean isStale) {
-        return add(new ScriptStep.TimeoutNow(isStale));
+    /** The leader that n1 follows sends TimeoutNow. */
+    public Script receiveTimeoutNow() {
+        return add(new ScriptStep.TimeoutNow(false));
+    }
+
+    /** A leader of an older term sends TimeoutNow. */
+    public Script receiveStaleTimeoutNow() {
+        return add(new ScriptStep.TimeoutNow(true));
     }
 
     /** The service asks n1 to change the members. */
@@ -173,5 +174,43 @@ public final class Script {
     /** The change that concerns {@code n<server>}. */
     public static MemberChange changeOf(MemberChange.Kind kind, int server) {
         return new MemberChange(kind, RaftHarness.address(server));
+    }
+
+    // ---- earlier forms, which instructors' tests may use ------------------------------------------------------------
+
+    /** Prefer {@link #waitHeartbeats}. */
+    public Script waitFor(int heartbeats) {
+        return waitHeartbeats(heartbeats);
+    }
+
+    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
+    public Script follow(int commands) {
+        return receive(peer(N2).commands(commands).committed());
+    }
+
+    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
+    public Script overwrite(int peer, int entries) {
+        return receive(peer(peer).commands(1).lackingLast(entries));
+    }
+
+    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
+    public Script receiveChange(MemberChange.Kind kind, int server, boolean isCommitted) {
+        Peer.LeaderRequest request = peer(N2).change(kind, server);
+        return receive(isCommitted ? request.committed() : request);
+    }
+
+    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
+    public Script receiveSnapshot(int lacking, Optional<MemberChange> change, int commands) {
+        return receive(new Peer.LeaderRequest(N2, lacking, change, commands, true, true));
+    }
+
+    /** Prefer {@link #receive(Peer.CandidateRequest)}. */
+    public Script ask(int peer, Ballot ballot, int termAhead, int entriesAhead) {
+        return receive(new Peer.CandidateRequest(peer(peer).termsAhead(termAhead), ballot, entriesAhead));
+    }
+
+    /** Prefer {@link #receiveTimeoutNow} or {@link #receiveStaleTimeoutNow}. */
+    public Script timeoutNow(boolean isStale) {
+        return isStale ? receiveStaleTimeoutNow() : receiveTimeoutNow();
     }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** The peers of a {@link Script}, as far as they receive requests of n1: they follow it, and keep its vote requests. */
 final class ScriptedPeers {
-    private static final class Peer {
+    private static final class PeerState {
         final ScriptedPeer endpoint;
         final Deque<Incoming<RequestVoteRequest>> voteRequests = new ArrayDeque<>();
         final Deque<Incoming<?>> unanswered = new ArrayDeque<>();
@@ -35,17 +35,17 @@ final class ScriptedPeers {
         /** How many entries of n1's log the peer has. */
         long lastIndex;
 
-        Peer(ScriptedPeer endpoint) {
+        PeerState(ScriptedPeer endpoint) {
             this.endpoint = endpoint;
         }
     }
 
-    private final Map<Address, Peer> peers = new LinkedHashMap<>();
+    private final Map<Address, PeerState> peers = new LinkedHashMap<>();
 
     ScriptedPeers(Simulation simulation) {
         for (int number = 2; number <= Script.SERVERS; number++) {
             Address address = RaftHarness.address(number);
-            peers.put(address, new Peer(simulation.addScriptedPeer(address)));
+            peers.put(address, new PeerState(simulation.addScriptedPeer(address)));
         }
     }
 
@@ -91,7 +91,7 @@ final class ScriptedPeers {
 
     /** Lets {@code peer} answer the oldest request of the leader that it has not answered; false if there is none. */
     boolean replyLate(Address address) {
-        Peer peer = peers.get(address);
+        PeerState peer = peers.get(address);
         Optional<Incoming<?>> request = Optional.ofNullable(peer.unanswered.poll());
         request.ifPresent(oldest -> reply(peer, oldest));
         return request.isPresent();
@@ -99,7 +99,7 @@ final class ScriptedPeers {
 
     /** Handles the requests that have arrived. TimeoutNow is always lost, so that a transfer never succeeds by itself. */
     void handleRequests() {
-        for (Peer peer : peers.values()) {
+        for (PeerState peer : peers.values()) {
             if (peer.endpoint.pendingRequests().isEmpty()) {
                 continue;
             }
@@ -114,14 +114,14 @@ final class ScriptedPeers {
         }
     }
 
-    private static <Q> void takeAll(Peer peer, MethodDescriptor<Q, ?> rpc, Consumer<Incoming<Q>> handler) {
+    private static <Q> void takeAll(PeerState peer, MethodDescriptor<Q, ?> rpc, Consumer<Incoming<Q>> handler) {
         Stream.generate(() -> peer.endpoint.take(rpc, request -> true))
                 .takeWhile(Optional::isPresent)
                 .flatMap(Optional::stream)
                 .forEach(handler);
     }
 
-    private static void receive(Peer peer, Incoming<?> request, boolean isHeartbeat) {
+    private static void receive(PeerState peer, Incoming<?> request, boolean isHeartbeat) {
         if (peer.link == Script.Link.NORMAL || (peer.link == Script.Link.HEARTBEATS_ONLY && isHeartbeat)) {
             reply(peer, request);
         } else {
@@ -129,7 +129,7 @@ final class ScriptedPeers {
         }
     }
 
-    private static void reply(Peer peer, Incoming<?> incoming) {
+    private static void reply(PeerState peer, Incoming<?> incoming) {
         if (incoming.request() instanceof InstallSnapshotRequest chunk) {
             peer.lastIndex = Math.max(peer.lastIndex, chunk.getDone() ? chunk.getLastIncludedIndex() : 0);
             long nextOffset = chunk.getOffset() + chunk.getRecordsCount();

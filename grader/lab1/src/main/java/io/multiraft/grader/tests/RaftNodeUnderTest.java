@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static io.multiraft.grader.spec.Peer.peer;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
@@ -22,6 +24,7 @@ import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -29,6 +32,7 @@ import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.ReadIndex;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
@@ -54,7 +58,8 @@ import java.util.stream.IntStream;
 
 /**
  * A Raft node under test, {@code n1}, whose peers {@code n2}, {@code n3}, … are scripted: a peer sends only the
- * messages that the test tells it to send. Messages arrive in order, after half a millisecond.
+ * messages that the test tells it to send. Messages arrive in order, after half a millisecond. {@link Peer}
+ * shows how to write their requests.
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
     private static final Address NODE = RaftHarness.address(1);
@@ -151,17 +156,10 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * A log with entries of the given terms, from index 1 on. The command of the entry at index 3 with term 2 is
      * {@code 3@2}.
      */
-    public static LogEntry[] log(long... terms) {
+    public static LogEntry[] logWithTerms(long... terms) {
         return IntStream.range(0, terms.length)
                 .mapToObj(i -> entry(terms[i], (i + 1) + "@" + terms[i]))
                 .toArray(LogEntry[]::new);
-    }
-
-    /**
-     * Fills the node's empty log with entries of the given terms, sent by {@code n<leader>}. None of them is committed.
-     */
-    public void fillLog(int leader, long... terms) {
-        fillLog(leader, log(terms));
     }
 
     /** Fills the node's empty log with {@code entries}, sent by {@code n<leader>}. None of them is committed. */
@@ -172,35 +170,51 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 end++;
             }
             long prevLogTerm = start == 0 ? 0 : entries[start - 1].getTerm();
-            AppendEntriesReply reply =
-                    appendEntries(leader, term, start, prevLogTerm, 0, Arrays.copyOfRange(entries, start, end));
+            AppendEntriesReply reply = receive(peer(leader)
+                    .inTerm(term)
+                    .entries(Arrays.copyOfRange(entries, start, end))
+                    .after(start, prevLogTerm));
             Text facts = Text.of("raft.rejected-entry", start + 1, "n" + leader, term);
             require(reply.getSuccess(), Text.of("raft.must-append"), facts);
         }
     }
 
-    /** The node receives a RequestVote from {@code n<candidate>}; returns its reply. */
-    public RequestVoteReply requestVote(int candidate, long term, long lastLogIndex, long lastLogTerm) {
-        RequestVoteRequest request = RequestVoteRequest.newBuilder()
-                .setTerm(term)
-                .setCandidate("n" + candidate)
-                .setLastLogIndex(lastLogIndex)
-                .setLastLogTerm(lastLogTerm)
-                .build();
-        return call(candidate, RaftServiceGrpc.getRequestVoteMethod(), request, RequestVoteReply.parser());
+    /** The node receives a RequestVote; returns its reply. */
+    public RequestVoteReply receive(Peer.RequestVote request) {
+        return call(
+                request.sender(), RaftServiceGrpc.getRequestVoteMethod(), request.message(), RequestVoteReply.parser());
+    }
+
+    /** The node receives an AppendEntries; returns its reply. */
+    public AppendEntriesReply receive(Peer.AppendEntries request) {
+        return call(
+                request.sender(),
+                RaftServiceGrpc.getAppendEntriesMethod(),
+                request.message(),
+                AppendEntriesReply.parser());
+    }
+
+    /** The node receives an InstallSnapshot; returns its reply. */
+    public InstallSnapshotReply receive(Peer.InstallSnapshot request) {
+        return call(
+                request.sender(),
+                RaftServiceGrpc.getInstallSnapshotMethod(),
+                request.message(),
+                InstallSnapshotReply.parser());
     }
 
     /**
-     * Like {@link #requestVote}. But a node that knows a leader may ignore a candidate of a higher term (end of §6).
+     * Like {@code receive}. But a node that knows a leader may ignore a candidate of a higher term (end of §6).
      * Then the request is repeated until the node has missed its leader, which may cost it one term.
      */
-    public RequestVoteReply requestVoteUntilHeard(int candidate, long term, long lastLogIndex, long lastLogTerm) {
+    public RequestVoteReply receiveUntilHeard(Peer.RequestVote request) {
+        long term = request.message().getTerm();
         Duration end = now().plus(RaftOptions.DEFAULT.electionTimeoutMax().multipliedBy(2));
-        RequestVoteReply reply = requestVote(candidate, term, lastLogIndex, lastLogTerm);
+        RequestVoteReply reply = receive(request);
         boolean wasIgnored = reply.getTerm() < term;
         while (reply.getTerm() < term && now().compareTo(end) < 0) {
             run(Duration.ofMillis(10));
-            reply = requestVote(candidate, term, lastLogIndex, lastLogTerm);
+            reply = receive(request);
         }
         if (wasIgnored) {
             discardRequests();
@@ -209,28 +223,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return reply;
     }
 
-    /** The node receives an AppendEntries from {@code n<leader>}, the leader of {@code term}; returns its reply. */
-    public AppendEntriesReply appendEntries(
-            int leader, long term, long prevLogIndex, long prevLogTerm, long leaderCommit, LogEntry... entries) {
-        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
-                .setTerm(term)
-                .setLeader("n" + leader)
-                .setPrevLogIndex(prevLogIndex)
-                .setPrevLogTerm(prevLogTerm)
-                .setLeaderCommit(leaderCommit)
-                .addAllEntries(List.of(entries))
-                .build();
-        return call(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser());
-    }
-
-    /** The node receives a snapshot chunk from {@code n<leader>}; returns its reply. */
-    public InstallSnapshotReply installSnapshot(int leader, InstallSnapshotRequest request) {
-        return call(leader, RaftServiceGrpc.getInstallSnapshotMethod(), request, InstallSnapshotReply.parser());
-    }
-
     private <Q extends MessageLite, R extends MessageLite> R call(
             int peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser) {
-        ScriptedPeer.Call pending = peer(peer).send(NODE, rpc, request);
+        ScriptedPeer.Call pending = endpoint(peer).send(NODE, rpc, request);
         simulation.runUntil(
                 simulation.nowMicros() + REPLY_TIMEOUT_MICROS,
                 () -> pending.reply(parser).isPresent());
@@ -240,7 +235,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                         Text.of("raft.no-reply", rpc.getBareMethodName(), "n" + peer, REPLY_TIMEOUT_MICROS / 1_000)));
     }
 
-    private ScriptedPeer peer(int number) {
+    private ScriptedPeer endpoint(int number) {
         return peers.get(number - 2);
     }
 
@@ -254,7 +249,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Takes a vote request for {@code term} or a higher one that has arrived at {@code n<peer>}; empty if none has. */
     public Optional<RequestVoteRequest> pollVoteRequest(int peer, long term) {
-        return peer(peer)
+        return endpoint(peer)
                 .take(RaftServiceGrpc.getRequestVoteMethod(), vote -> vote.getTerm() >= term)
                 .map(Incoming::request);
     }
@@ -273,19 +268,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return request;
     }
 
-    /** The node receives the reply to its vote request. */
-    public void receiveVoteReply(Incoming<RequestVoteRequest> request, boolean granted) {
-        receiveVoteReplyOfTerm(request.request().getTerm(), request, granted);
+    /** The node receives the vote that it has requested. */
+    public void receiveVote(Incoming<RequestVoteRequest> request) {
+        receiveReply(request, Replies.requestVote(request.request().getTerm(), true));
     }
 
-    /** The node receives the reply to its vote request from a server whose current term is {@code term}. */
-    public void receiveVoteReplyOfTerm(long term, Incoming<RequestVoteRequest> request, boolean granted) {
-        receiveReply(
-                request,
-                RequestVoteReply.newBuilder()
-                        .setTerm(term)
-                        .setVoteGranted(granted)
-                        .build());
+    /** The node receives the reply that it does not get this vote. */
+    public void receiveDenial(Incoming<RequestVoteRequest> request) {
+        receiveDenialInTerm(request.request().getTerm(), request);
+    }
+
+    /** The same from a server whose current term is {@code term}. */
+    public void receiveDenialInTerm(long term, Incoming<RequestVoteRequest> request) {
+        receiveReply(request, Replies.requestVote(term, false));
     }
 
     /**
@@ -306,7 +301,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         for (int attempt = 0; attempt < 20; attempt++) {
             electionTerm++;
             for (int voter : voters) {
-                receiveVoteReply(awaitVoteRequest(voter), true);
+                receiveVote(awaitVoteRequest(voter));
             }
             if (isLeaderWithin(Duration.ofMillis(100), electionTerm)) {
                 return electionTerm;
@@ -338,7 +333,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Takes the next InstallSnapshot that has arrived at {@code n<peer>}; empty if none has. */
     public Optional<Incoming<InstallSnapshotRequest>> pollInstallSnapshot(int peer) {
-        return peer(peer).take(RaftServiceGrpc.getInstallSnapshotMethod(), chunk -> true);
+        return endpoint(peer).take(RaftServiceGrpc.getInstallSnapshotMethod(), chunk -> true);
     }
 
     /** Index of the last entry in {@code request}, or {@code prevLogIndex} if it has no entries. */
@@ -349,7 +344,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Takes an AppendEntries that has arrived at {@code n<peer>} and matches {@code filter}; empty if none has. */
     public Optional<Incoming<AppendEntriesRequest>> pollAppendEntries(
             int peer, Predicate<AppendEntriesRequest> filter) {
-        return peer(peer).take(RaftServiceGrpc.getAppendEntriesMethod(), filter);
+        return endpoint(peer).take(RaftServiceGrpc.getAppendEntriesMethod(), filter);
     }
 
     /**
@@ -378,7 +373,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             return matches;
         };
         simulation.runUntil(simulation.nowMicros() + timeoutMicros, () -> {
-            peer(peer).take(rpc, recordingFilter).ifPresent(received::add);
+            endpoint(peer).take(rpc, recordingFilter).ifPresent(received::add);
             return !received.isEmpty();
         });
         if (received.isEmpty()) {
@@ -417,7 +412,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** The node receives {@code reply} to its request. */
     public void receiveReply(Incoming<?> request, MessageLite reply) {
-        peer(members.indexOf(request.message().to()) + 1).reply(request, reply);
+        endpoint(members.indexOf(request.message().to()) + 1).reply(request, reply);
     }
 
     /** Discards all requests that the node has sent to peers so far, also those that have not arrived yet. */
@@ -538,5 +533,52 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                         "raft.unexpected-election",
                         String.format(Locale.ROOT, "%.3f", start.getValue() / 1e6),
                         start.getKey());
+    }
+
+    // ---- earlier forms, which instructors' tests may use ------------------------------------------------------------
+
+    /** Prefer {@link #logWithTerms}. */
+    public static LogEntry[] log(long... terms) {
+        return logWithTerms(terms);
+    }
+
+    /** Prefer {@link #fillLog(int, LogEntry[])}. */
+    public void fillLog(int leader, long... terms) {
+        fillLog(leader, logWithTerms(terms));
+    }
+
+    /** Prefer {@link #receive(Peer.RequestVote)}. */
+    public RequestVoteReply requestVote(int candidate, long term, long lastLogIndex, long lastLogTerm) {
+        return receive(peer(candidate).inTerm(term).voteRequest().lastEntry(lastLogIndex, lastLogTerm));
+    }
+
+    /** Prefer {@link #receiveUntilHeard}. */
+    public RequestVoteReply requestVoteUntilHeard(int candidate, long term, long lastLogIndex, long lastLogTerm) {
+        return receiveUntilHeard(peer(candidate).inTerm(term).voteRequest().lastEntry(lastLogIndex, lastLogTerm));
+    }
+
+    /** Prefer {@link #receive(Peer.AppendEntries)}. */
+    public AppendEntriesReply appendEntries(
+            int leader, long term, long prevLogIndex, long prevLogTerm, long leaderCommit, LogEntry... entries) {
+        return receive(peer(leader)
+                .inTerm(term)
+                .entries(entries)
+                .after(prevLogIndex, prevLogTerm)
+                .leaderCommit(leaderCommit));
+    }
+
+    /** Prefer {@link #receive(Peer.InstallSnapshot)}. */
+    public InstallSnapshotReply installSnapshot(int leader, InstallSnapshotRequest request) {
+        return receive(new Peer.InstallSnapshot(leader, request));
+    }
+
+    /** Prefer {@link #receiveVote} or {@link #receiveDenial}. */
+    public void receiveVoteReply(Incoming<RequestVoteRequest> request, boolean granted) {
+        receiveVoteReplyOfTerm(request.request().getTerm(), request, granted);
+    }
+
+    /** Prefer {@link #receiveDenialInTerm}. */
+    public void receiveVoteReplyOfTerm(long term, Incoming<RequestVoteRequest> request, boolean granted) {
+        receiveReply(request, Replies.requestVote(term, granted));
     }
 }

@@ -46,6 +46,6 @@ final class Figure7Log {
 
     /** All entries, from index 1 on. */
     LogEntry[] entries() {
-        return RaftNodeUnderTest.log(terms);
+        return RaftNodeUnderTest.logWithTerms(terms);
     }
 }

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N4;
+import static io.multiraft.grader.spec.Peer.N5;
+import static io.multiraft.grader.spec.Peer.peer;
+
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
+import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -52,7 +59,7 @@ final class Lab1PaperElectionTests {
     @Graded(step = "1A", points = 0, rules = "1A.6")
     void aCandidateAdoptsTheHigherTermOfAReply(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.receiveVoteReplyOfTerm(50, n1.awaitElection(), false);
+        n1.receiveDenialInTerm(50, n1.awaitElection());
         long term = n1.awaitElection().request().getTerm();
         n1.require(term == 51, HIGHER_TERM, Text.of("raft-tests.wrong-election-term", term));
     }
@@ -60,9 +67,9 @@ final class Lab1PaperElectionTests {
     @Graded(step = "1A", points = 0, rules = "1A.8 1A.9")
     void aServerGrantsItsVoteToTheFirstCandidateOfATerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        expectVoteGranted(n1, 2, 5);
-        expectVoteDenied(n1, 3, 5, 5, ONE_VOTE);
-        expectVoteDenied(n1, 3, 4, 5, OLDER_TERM_VOTE_REQUEST);
+        expectVoteGranted(n1, peer(N2).inTerm(5));
+        expectVoteDenied(n1, peer(N3).inTerm(5), ONE_VOTE);
+        expectVoteDenied(n1, peer(N3).inTerm(4), /* currentTerm= */ 5, OLDER_TERM_VOTE_REQUEST);
     }
 
     private static void expectElectionAfter(RaftNodeUnderTest n1, long term) {
@@ -78,19 +85,19 @@ final class Lab1PaperElectionTests {
     @Graded(step = "1A", points = 1, rules = "1A.2 1A.6 1A.7 1A.8")
     void requestsOfOlderTermsAreRejectedAndHigherTermsAreAdopted(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        expectVoteGranted(n1, 2, 5);
-        expectVoteDenied(n1, 3, 4, 5, OLDER_TERM_VOTE_REQUEST);
-        expectHeartbeatRejected(n1, 3, 4, 5);
-        expectHeartbeatAccepted(n1, 3, 7);
-        expectVoteDenied(n1, 2, 6, 7, OLDER_TERM_VOTE_REQUEST);
-        expectHeartbeatRejected(n1, 2, 5, 7);
-        expectHeartbeatAccepted(n1, 3, 7);
+        expectVoteGranted(n1, peer(N2).inTerm(5));
+        expectVoteDenied(n1, peer(N3).inTerm(4), /* currentTerm= */ 5, OLDER_TERM_VOTE_REQUEST);
+        expectHeartbeatRejected(n1, peer(N3).inTerm(4), /* currentTerm= */ 5);
+        expectHeartbeatAccepted(n1, peer(N3).inTerm(7));
+        expectVoteDenied(n1, peer(N2).inTerm(6), /* currentTerm= */ 7, OLDER_TERM_VOTE_REQUEST);
+        expectHeartbeatRejected(n1, peer(N2).inTerm(5), /* currentTerm= */ 7);
+        expectHeartbeatAccepted(n1, peer(N3).inTerm(7));
 
         Incoming<RequestVoteRequest> request = n1.awaitElection();
-        n1.receiveVoteReplyOfTerm(50, request, false);
+        n1.receiveDenialInTerm(50, request);
         n1.run(Duration.ofMillis(5));
-        expectVoteDenied(n1, 3, 49, 50, HIGHER_TERM);
-        expectVoteGranted(n1, 3, 50);
+        expectVoteDenied(n1, peer(N3).inTerm(49), /* currentTerm= */ 50, HIGHER_TERM);
+        expectVoteGranted(n1, peer(N3).inTerm(50));
         long term = n1.awaitElection().request().getTerm();
         n1.require(
                 term == 51, Text.of("raft-tests.must-increment-term"), Text.of("raft-tests.wrong-election-term", term));
@@ -99,20 +106,20 @@ final class Lab1PaperElectionTests {
     @Graded(step = "1A", points = 1, rules = "1A.9")
     void aServerVotesForAtMostOneCandidateInATerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        expectVoteGranted(n1, 2, 3);
-        expectVoteDenied(n1, 3, 3, 3, ONE_VOTE);
-        expectVoteDenied(n1, 4, 3, 3, ONE_VOTE);
-        expectVoteGranted(n1, 3, 4);
-        expectVoteDenied(n1, 2, 4, 4, ONE_VOTE);
-        expectHeartbeatAccepted(n1, 3, 4);
-        expectVoteDenied(n1, 2, 4, 4, ONE_VOTE);
+        expectVoteGranted(n1, peer(N2).inTerm(3));
+        expectVoteDenied(n1, peer(N3).inTerm(3), ONE_VOTE);
+        expectVoteDenied(n1, peer(N4).inTerm(3), ONE_VOTE);
+        expectVoteGranted(n1, peer(N3).inTerm(4));
+        expectVoteDenied(n1, peer(N2).inTerm(4), ONE_VOTE);
+        expectHeartbeatAccepted(n1, peer(N3).inTerm(4));
+        expectVoteDenied(n1, peer(N2).inTerm(4), ONE_VOTE);
 
         long candidateTerm = n1.awaitElection().request().getTerm();
-        expectVoteDenied(n1, 2, candidateTerm, candidateTerm, Text.of("raft-tests.must-vote-for-itself"));
-        expectHeartbeatAccepted(n1, 3, candidateTerm);
-        expectVoteDenied(n1, 2, candidateTerm, candidateTerm, ONE_VOTE);
+        expectVoteDenied(n1, peer(N2).inTerm(candidateTerm), Text.of("raft-tests.must-vote-for-itself"));
+        expectHeartbeatAccepted(n1, peer(N3).inTerm(candidateTerm));
+        expectVoteDenied(n1, peer(N2).inTerm(candidateTerm), ONE_VOTE);
         long leaderTerm = n1.becomeLeader();
-        expectVoteDenied(n1, 5, leaderTerm, leaderTerm, Text.of("raft-tests.must-vote-for-itself"));
+        expectVoteDenied(n1, peer(N5).inTerm(leaderTerm), Text.of("raft-tests.must-vote-for-itself"));
     }
 
     // ---- candidates -----------------------------------------------------------------------------------------------
@@ -122,22 +129,22 @@ final class Lab1PaperElectionTests {
         RaftNodeUnderTest loser = trial.nodeWithScriptedPeers(5);
         long term = loser.awaitElection().request().getTerm();
         for (int heartbeat = 0; heartbeat < 20; heartbeat++) {
-            expectHeartbeatAccepted(loser, 3, term);
+            expectHeartbeatAccepted(loser, peer(N3).inTerm(term));
             loser.run(HEARTBEAT);
         }
         loser.require(
-                loser.pollVoteRequest(2, term + 1).isEmpty(),
+                loser.pollVoteRequest(N2, term + 1).isEmpty(),
                 Text.of("raft-tests.must-follow-leader"),
                 Text.of("raft-tests.election-despite-heartbeats", term));
 
         RaftNodeUnderTest winner = trial.nodeWithScriptedPeers(5);
-        expectHeartbeatAccepted(winner, 3, 4);
+        expectHeartbeatAccepted(winner, peer(N3).inTerm(4));
         Incoming<RequestVoteRequest> requestToN2 = winner.awaitElection();
-        Incoming<RequestVoteRequest> requestToN4 = winner.awaitVoteRequest(4);
+        Incoming<RequestVoteRequest> requestToN4 = winner.awaitVoteRequest(N4);
         long winningTerm = requestToN2.request().getTerm();
-        expectHeartbeatRejected(winner, 3, winningTerm - 1, winningTerm);
-        winner.receiveVoteReply(requestToN2, true);
-        winner.receiveVoteReply(requestToN4, true);
+        expectHeartbeatRejected(winner, peer(N3).inTerm(winningTerm - 1), /* currentTerm= */ winningTerm);
+        winner.receiveVote(requestToN2);
+        winner.receiveVote(requestToN4);
         Text noLeaderAfterOlderRequest =
                 Text.of("raft-tests.no-leader-after-older-request", winningTerm, TOLERANCE.toMillis(), winningTerm - 1);
         winner.require(
@@ -156,7 +163,7 @@ final class Lab1PaperElectionTests {
             expectElectionAfter(n1, term);
             timeouts.add(n1.now().minus(before));
             term++;
-            n1.receiveVoteReply(n1.awaitVoteRequest(3), false);
+            n1.receiveDenial(n1.awaitVoteRequest(N3));
             expectElectionTimeout(n1, timeouts.get(election), term);
         }
         Duration shortest = Collections.min(timeouts);
@@ -174,13 +181,13 @@ final class Lab1PaperElectionTests {
     private static void checkLeaderStepsDownForHigherTerm(RaftNodeUnderTest n1) {
         long term = n1.becomeLeader();
         n1.receiveReply(
-                n1.awaitAppendEntries(2, Text.of("raft-tests.heartbeat"), any -> true),
+                n1.awaitAppendEntries(N2, Text.of("raft-tests.heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         n1.discardRequests();
         n1.run(LATEST_ELECTION);
         Text facts = Text.of("raft-tests.no-election-after-higher-term", term, term + 10, LATEST_ELECTION.toMillis());
         n1.require(
-                n1.pollVoteRequest(2, term + 11).isPresent(),
+                n1.pollVoteRequest(N2, term + 11).isPresent(),
                 Property.LIVENESS,
                 Text.of("raft-tests.must-step-down-and-elect"),
                 facts);
@@ -200,31 +207,37 @@ final class Lab1PaperElectionTests {
     void onlyGrantingAVoteAndTheCurrentLeaderResetTheElectionTimer(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int term = 1; term <= 15; term++) {
-            expectVoteGranted(n1, 2 + term % 2, term);
+            expectVoteGranted(n1, peer(2 + term % 2).inTerm(term));
             n1.run(Duration.ofMillis(140));
         }
         expectNoElection(n1, Text.of("raft-tests.granted-votes-regularly"));
         for (int heartbeat = 0; heartbeat < 15; heartbeat++) {
-            expectHeartbeatAccepted(n1, 2, 16);
+            expectHeartbeatAccepted(n1, peer(N2).inTerm(16));
             n1.run(Duration.ofMillis(140));
         }
         expectNoElection(n1, Text.of("raft-tests.leader-sent-heartbeats"));
 
-        expectHeartbeatAccepted(n1, 2, 16);
-        expectElectionDespite(n1, Text.of("raft-tests.older-heartbeats"), () -> n1.appendEntries(3, 15, 0, 0, 0));
-        expectHeartbeatAccepted(n1, 2, 100);
-        expectElectionDespite(n1, Text.of("raft-tests.older-vote-requests"), () -> n1.requestVote(3, 99, 0, 0));
-        expectVoteGranted(n1, 2, 200);
+        expectHeartbeatAccepted(n1, peer(N2).inTerm(16));
+        expectElectionDespite(
+                n1,
+                Text.of("raft-tests.older-heartbeats"),
+                () -> n1.receive(peer(N3).inTerm(15).heartbeat()));
+        expectHeartbeatAccepted(n1, peer(N2).inTerm(100));
+        expectElectionDespite(
+                n1,
+                Text.of("raft-tests.older-vote-requests"),
+                () -> n1.receive(peer(N3).inTerm(99).voteRequest()));
+        expectVoteGranted(n1, peer(N2).inTerm(200));
         expectElectionDespite(n1, Text.of("raft-tests.denied-vote-requests"), () -> {
-            if (n1.pollVoteRequest(3, 201).isEmpty()) {
-                n1.requestVote(3, 200, 0, 0);
+            if (n1.pollVoteRequest(N3, /* term= */ 201).isEmpty()) {
+                n1.receive(peer(N3).inTerm(200).voteRequest());
             }
         });
     }
 
     private static void expectNoElection(RaftNodeUnderTest n1, Text situation) {
         Text facts = Text.of("raft-tests.needless-election", situation);
-        n1.require(n1.pollVoteRequest(2, 0).isEmpty(), Text.of("raft-tests.must-reset-timer"), facts);
+        n1.require(n1.pollVoteRequest(N2, /* term= */ 0).isEmpty(), Text.of("raft-tests.must-reset-timer"), facts);
     }
 
     /** Repeats {@code event} every 20 ms. The event must not reset the election timer, so n1 must start an election. */
@@ -234,7 +247,7 @@ final class Lab1PaperElectionTests {
         boolean electionStarted = false;
         while (!electionStarted && n1.now().minus(begin).compareTo(LATEST_ELECTION) <= 0) {
             n1.run(Duration.ofMillis(20));
-            electionStarted = n1.pollVoteRequest(2, 0).isPresent();
+            electionStarted = n1.pollVoteRequest(N2, /* term= */ 0).isPresent();
             event.run();
         }
         Text facts = Text.of(
@@ -252,13 +265,13 @@ final class Lab1PaperElectionTests {
             checkMajorityNeeded(trial.nodeWithScriptedPeers(size), size);
         }
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        List<Incoming<RequestVoteRequest>> earlierRequests = List.of(n1.awaitElection(), n1.awaitVoteRequest(3));
+        List<Incoming<RequestVoteRequest>> earlierRequests = List.of(n1.awaitElection(), n1.awaitVoteRequest(N3));
         long term = n1.awaitElection().request().getTerm();
-        n1.receiveVoteReply(n1.awaitVoteRequest(4), true);
-        earlierRequests.forEach(request -> n1.receiveVoteReply(request, true));
+        n1.receiveVote(n1.awaitVoteRequest(N4));
+        earlierRequests.forEach(request -> n1.receiveVote(request));
         Text electedWithOlderVotes = Text.of("raft-tests.elected-with-older-votes", term);
         n1.require(!n1.isLeaderWithin(TOLERANCE, term), Property.ELECTION_SAFETY, MAJORITY, electedWithOlderVotes);
-        n1.receiveVoteReply(n1.awaitVoteRequest(5), true);
+        n1.receiveVote(n1.awaitVoteRequest(N5));
         Text noLeaderAfterVotes = Text.of("raft-tests.no-leader-after-votes", term, TOLERANCE.toMillis());
         n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfterVotes);
     }
@@ -269,8 +282,8 @@ final class Lab1PaperElectionTests {
         long term = n1.awaitElection().request().getTerm();
         for (int peer = 3; peer < 2 + peerVotesNeeded; peer++) {
             Incoming<RequestVoteRequest> request = n1.awaitVoteRequest(peer);
-            n1.receiveVoteReply(request, true);
-            n1.receiveVoteReply(request, true);
+            n1.receiveVote(request);
+            n1.receiveVote(request);
         }
         n1.require(
                 !n1.isLeaderWithin(Duration.ofMillis(100), term),
@@ -281,7 +294,7 @@ final class Lab1PaperElectionTests {
             n1.becomeLeader();
             return;
         }
-        n1.receiveVoteReply(n1.awaitVoteRequest(2 + peerVotesNeeded), true);
+        n1.receiveVote(n1.awaitVoteRequest(N2 + peerVotesNeeded));
         n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(peerVotesNeeded, term, groupSize));
     }
 
@@ -299,26 +312,27 @@ final class Lab1PaperElectionTests {
             expectRegularHeartbeats(n1, peer, term);
         }
         n1.receiveReply(
-                n1.awaitAppendEntries(4, Text.of("raft-tests.heartbeat"), any -> true),
+                n1.awaitAppendEntries(N4, Text.of("raft-tests.heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-reply", term + 10));
 
         term = n1.becomeLeader();
-        if (n1.requestVote(3, term + 10, 0, 0).getTerm() == term) {
-            expectHeartbeatAccepted(n1, 3, term + 10); // the leader has ignored the candidate, which has won anyway
+        if (n1.receive(peer(N3).inTerm(term + 10).voteRequest()).getTerm() == term) {
+            expectHeartbeatAccepted(
+                    n1, peer(N3).inTerm(term + 10)); // the leader has ignored the candidate, which has won anyway
         }
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-vote-request", term + 10));
 
         term = n1.becomeLeader();
-        expectHeartbeatAccepted(n1, 4, term + 10);
+        expectHeartbeatAccepted(n1, peer(N4).inTerm(term + 10));
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-append-entries", term + 10));
 
         Incoming<RequestVoteRequest> requestToN2 = n1.awaitElection();
         term = requestToN2.request().getTerm();
-        n1.receiveVoteReply(n1.awaitVoteRequest(3), true);
-        n1.receiveVoteReply(n1.awaitVoteRequest(4), true);
+        n1.receiveVote(n1.awaitVoteRequest(N3));
+        n1.receiveVote(n1.awaitVoteRequest(N4));
         n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(2, term, 4));
-        n1.receiveVoteReplyOfTerm(term + 10, requestToN2, false);
+        n1.receiveDenialInTerm(term + 10, requestToN2);
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-late-reply", term + 10));
     }
 
@@ -349,54 +363,76 @@ final class Lab1PaperElectionTests {
         n1.discardRequests();
         n1.run(Duration.ofMillis(120));
         Text facts = Text.of("raft-tests.heartbeats-after-higher-term", event, n1.leaderTerm());
-        n1.require(n1.pollAppendEntries(2, any -> true).isEmpty(), Text.of("raft-tests.must-step-down"), facts);
+        n1.require(n1.pollAppendEntries(N2, any -> true).isEmpty(), Text.of("raft-tests.must-step-down"), facts);
     }
 
     // ---- single requests ------------------------------------------------------------------------------------------
 
-    /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
-    private static void expectVoteGranted(RaftNodeUnderTest n1, int candidate, long term) {
-        expectGranted(n1, n1.requestVoteUntilHeard(candidate, term, 0, 0), candidate, term);
+    /** Expects that n1 grants its vote to {@code candidate}. */
+    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.InTerm candidate) {
+        expectGranted(n1, n1.receiveUntilHeard(candidate.voteRequest()), candidate);
     }
 
-    static void expectGranted(RaftNodeUnderTest n1, RequestVoteReply reply, int candidate, long term) {
+    static void expectGranted(RaftNodeUnderTest n1, RequestVoteReply reply, Peer.InTerm candidate) {
+        long term = candidate.term();
         Text facts = Text.of(
-                "raft-tests.reply-to-candidate", "n" + candidate, term, reply.getVoteGranted(), reply.getTerm());
+                "raft-tests.reply-to-candidate",
+                "n" + candidate.sender(),
+                term,
+                reply.getVoteGranted(),
+                reply.getTerm());
         n1.require(
                 reply.getVoteGranted() && reply.getTerm() == term, Text.of("raft-tests.must-grant-first-vote"), facts);
     }
 
     /**
-     * Expects that n1, which must be in term {@code currentTerm}, does not vote for {@code n<candidate>} in
-     * {@code term}.
+     * Expects that n1, which must be in term {@code currentTerm}, does not vote for {@code candidate}.
      */
-    private static void expectVoteDenied(RaftNodeUnderTest n1, int candidate, long term, long currentTerm, Text rule) {
-        RequestVoteReply reply = n1.requestVote(candidate, term, 0, 0);
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.InTerm candidate, long currentTerm, Text rule) {
+        long term = candidate.term();
+        RequestVoteReply reply = n1.receive(candidate.voteRequest());
         Property property = term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE;
-        Text voteGranted = Text.of("raft-tests.vote-granted", currentTerm, "n" + candidate, term);
+        Text voteGranted = Text.of("raft-tests.vote-granted", currentTerm, "n" + candidate.sender(), term);
         n1.require(!reply.getVoteGranted(), property, rule, voteGranted);
-        Text wrongReplyTerm = Text.of("raft-tests.wrong-reply-term", currentTerm, "n" + candidate, reply.getTerm());
+        Text wrongReplyTerm =
+                Text.of("raft-tests.wrong-reply-term", currentTerm, "n" + candidate.sender(), reply.getTerm());
         n1.require(reply.getTerm() == currentTerm, rule, wrongReplyTerm);
     }
 
-    /** Expects that n1 accepts a heartbeat from {@code n<leader>}, the leader of {@code term}. */
-    private static void expectHeartbeatAccepted(RaftNodeUnderTest n1, int leader, long term) {
-        AppendEntriesReply reply = n1.appendEntries(leader, term, 0, 0, 0);
+    /** Expects that n1 is in the term of {@code candidate}, and does not vote for it. */
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.InTerm candidate, Text rule) {
+        expectVoteDenied(n1, candidate, candidate.term(), rule);
+    }
+
+    /** Expects that n1 accepts a heartbeat from {@code leader}. */
+    private static void expectHeartbeatAccepted(RaftNodeUnderTest n1, Peer.InTerm leader) {
+        long term = leader.term();
+        AppendEntriesReply reply = n1.receive(leader.heartbeat());
         n1.require(
                 reply.getSuccess() && reply.getTerm() == term,
                 Text.of("raft-tests.must-accept-heartbeat", term),
-                Text.of("raft-tests.reply-to-leader", "n" + leader, term, reply.getSuccess(), reply.getTerm()));
+                Text.of(
+                        "raft-tests.reply-to-leader",
+                        "n" + leader.sender(),
+                        term,
+                        reply.getSuccess(),
+                        reply.getTerm()));
     }
 
     /**
-     * Expects that n1, whose own term is {@code currentTerm}, rejects a heartbeat from {@code n<leader>}, the leader of
-     * {@code term}.
+     * Expects that n1, whose own term is {@code currentTerm}, rejects a heartbeat from {@code leader}.
      */
-    private static void expectHeartbeatRejected(RaftNodeUnderTest n1, int leader, long term, long currentTerm) {
-        AppendEntriesReply reply = n1.appendEntries(leader, term, 0, 0, 0);
+    private static void expectHeartbeatRejected(RaftNodeUnderTest n1, Peer.InTerm leader, long currentTerm) {
+        long term = leader.term();
+        AppendEntriesReply reply = n1.receive(leader.heartbeat());
         long replyTerm = reply.getTerm();
         Text facts = Text.of(
-                "raft-tests.reply-to-older-leader", currentTerm, "n" + leader, term, reply.getSuccess(), replyTerm);
+                "raft-tests.reply-to-older-leader",
+                currentTerm,
+                "n" + leader.sender(),
+                term,
+                reply.getSuccess(),
+                replyTerm);
         n1.require(!reply.getSuccess() && replyTerm == currentTerm, OLDER_TERM_LEADER, facts);
     }
 }

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N4;
+import static io.multiraft.grader.spec.Peer.N5;
+import static io.multiraft.grader.spec.Peer.N6;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.lastEntryIndex;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -62,7 +69,7 @@ final class Lab1PaperLeaderTests {
         last.acceptOnly(request -> true);
         expectCommitted(n1, entry, "x", followers);
         n1.awaitAppendEntries(
-                2, Text.of("raft-tests.leader-commit", entry.index()), any -> any.getLeaderCommit() >= entry.index());
+                N2, Text.of("raft-tests.leader-commit", entry.index()), any -> any.getLeaderCommit() >= entry.index());
     }
 
     /**
@@ -72,10 +79,10 @@ final class Lab1PaperLeaderTests {
     private static void checkOtherRepliesDoNotCommitTheEntry(RaftNodeUnderTest n1) {
         expectProposalRejected(n1, Text.of("raft-tests.while-follower"));
         long term = n1.becomeLeader();
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
-        ScriptedFollower n4 = new ScriptedFollower(n1, 4);
-        ScriptedFollower n5 = new ScriptedFollower(n1, 5);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
+        ScriptedFollower n4 = new ScriptedFollower(n1, N4);
+        ScriptedFollower n5 = new ScriptedFollower(n1, N5);
         n5.holdReplies(any -> true);
         commit(n1, "first", n2, n4, n5);
 
@@ -87,7 +94,7 @@ final class Lab1PaperLeaderTests {
         expectNotCommitted(n1, second, MATCH_INDEX, Text.of("raft-tests.only-n2-acknowledged"));
         expectCommitted(n1, second, "second", n4);
 
-        n1.appendEntries(3, term + 1, 0, 0, 0);
+        n1.receive(peer(N3).inTerm(term + 1).heartbeat());
         expectProposalRejected(n1, Text.of("raft-tests.after-new-leader"));
     }
 
@@ -108,50 +115,50 @@ final class Lab1PaperLeaderTests {
 
     /** n2 acknowledges three entries. Its reply arrives after n1 has lost these entries and has been re-elected. */
     private static void checkReplyFromEarlierTerm(RaftNodeUnderTest n1) {
-        long firstTerm = n1.becomeLeader(2, 3);
+        long firstTerm = n1.becomeLeader(N2, N3);
         propose(n1, "lost 1");
         propose(n1, "lost 2");
         ProposedEntry last = propose(n1, "lost 3");
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         // n2 answers earlier requests, because a leader may wait for each reply before it sends more entries
         n2.holdReplies(request -> lastEntryIndex(request) >= last.index());
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2);
         LogEntry newerEntry = entry(firstTerm + 1, "of n3");
-        n1.appendEntries(3, firstTerm + 1, 0, 0, 0, newerEntry);
+        n1.receive(peer(N3).inTerm(firstTerm + 1).entries(newerEntry));
 
-        long secondTerm = n1.becomeLeader(4, 5);
+        long secondTerm = n1.becomeLeader(N4, N5);
         ProposedEntry entry = propose(n1, "kept");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, 4, newerEntry));
+        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N4, newerEntry));
         n2.releaseReplies();
         Text situation = Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm);
         expectNotCommitted(n1, entry, MATCH_INDEX, situation);
-        expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
+        expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, N5, newerEntry));
     }
 
     /** n2 acknowledges three entries. Then n1 loses them and is elected again. */
     private static void checkMatchIndexIsReset(RaftNodeUnderTest n1) {
-        long firstTerm = n1.becomeLeader(2, 3);
+        long firstTerm = n1.becomeLeader(N2, N3);
         ProposedEntry lost = propose(n1, "lost 1");
         propose(n1, "lost 2");
         propose(n1, "lost 3");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, 2));
+        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N2));
         LogEntry newerEntry = entry(firstTerm + 1, "of n3");
-        n1.appendEntries(3, firstTerm + 1, 0, 0, 0, newerEntry);
+        n1.receive(peer(N3).inTerm(firstTerm + 1).entries(newerEntry));
 
-        long secondTerm = n1.becomeLeader(4, 5);
+        long secondTerm = n1.becomeLeader(N4, N5);
         ProposedEntry entry = propose(n1, "kept");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, 4, newerEntry));
+        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N4, newerEntry));
         expectNotCommitted(
                 n1, entry, MATCH_INDEX, Text.of("raft-tests.match-of-older-term", secondTerm, lost.index(), firstTerm));
-        expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, 5, newerEntry));
+        expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, N5, newerEntry));
     }
 
     /** n3 rejects many requests, but the rejections reach n1 only when the log of n3 already matches the leader's. */
     private static void checkStaleRejections(RaftNodeUnderTest n1) {
-        n1.fillLog(2, 1, 1, 1);
-        n1.becomeLeader(3);
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2); // completes the majority, because n3 replies late
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        n1.fillLog(N2, logWithTerms(1, 1, 1));
+        n1.becomeLeader(N3);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2); // completes the majority, because n3 replies late
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.holdReplies(any -> true);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(400), n2, n3);
         n3.holdReplies(any -> false);
@@ -177,10 +184,10 @@ final class Lab1PaperLeaderTests {
     private static void checkStaleHints(RaftNodeUnderTest n1) {
         String padding = "x".repeat(300 << 10);
         LogEntry[] log = {entry(1, "1@1 " + padding), entry(1, "2@1 " + padding), entry(1, "3@1")};
-        n1.fillLog(2, log);
-        n1.becomeLeader(2);
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2, log);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        n1.fillLog(N2, log);
+        n1.becomeLeader(N2);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2, log);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.enableConflictHints();
         n3.acceptOnly(any -> false);
         n3.holdReplies(any -> true);
@@ -211,9 +218,9 @@ final class Lab1PaperLeaderTests {
                         n1, i + 2, Figure7Log.FOLLOWERS.get(i).entries()))
                 .toArray(ScriptedFollower[]::new);
         List.of(0, 3, 5).forEach(i -> followers[i].enableConflictHints());
-        n1.fillLog(4, Figure7Log.LEADER.entries());
-        n1.appendEntries(5, 7, 10, 6, 0);
-        n1.becomeLeader(2, 3, 6);
+        n1.fillLog(N4, Figure7Log.LEADER.entries());
+        n1.receive(peer(N5).inTerm(7).heartbeat().after("10@6"));
+        n1.becomeLeader(N2, N3, N6);
         for (int i = 1; i <= 4; i++) {
             propose(n1, "long command " + i + "x".repeat(300 << 10));
         }
@@ -254,7 +261,9 @@ final class Lab1PaperLeaderTests {
     void anEntryOfAnOlderTermIsNotCommittedByCountingReplicas(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long term = playFigure8(n1, () -> {}).term();
-        n1.appendEntries(5, term + 1, 0, 0, 2, entry(3, "by n5"), entry(term + 1, "by n5, too"));
+        n1.receive(peer(N5).inTerm(term + 1)
+                .entries(entry(3, "by n5"), entry(term + 1, "by n5, too"))
+                .leaderCommit(2));
         n1.run(SHORT_TIME);
         long applied = n1.lastApplied();
         Text facts = applied == 0
@@ -282,15 +291,15 @@ final class Lab1PaperLeaderTests {
      * that it fills a request of its own.
      */
     static Figure8 playFigure8(RaftNodeUnderTest n1, Runnable betweenTerms) {
-        n1.appendEntries(4, 1, 0, 0, 0);
-        long firstTerm = n1.becomeLeader(2, 3);
+        n1.receive(peer(N4).inTerm(1).heartbeat());
+        long firstTerm = n1.becomeLeader(N2, N3);
         ProposedEntry oldEntry = propose(n1, "older" + "x".repeat(600 << 10));
-        n1.appendEntries(5, firstTerm + 1, 0, 0, 0);
+        n1.receive(peer(N5).inTerm(firstTerm + 1).heartbeat());
         betweenTerms.run();
-        long term = n1.becomeLeader(2, 3);
+        long term = n1.becomeLeader(N2, N3);
 
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n2.acceptOnly(request -> lastEntryIndex(request) <= oldEntry.index());
         n3.acceptOnly(request -> lastEntryIndex(request) <= oldEntry.index());
         boolean replicated = ScriptedFollower.respondUntil(

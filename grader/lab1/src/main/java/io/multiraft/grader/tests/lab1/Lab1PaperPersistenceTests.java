@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
+import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -38,16 +43,22 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long term = randomTerm(n1);
         // n1 knows the first term before it votes, so this vote is not saved together with a new term
-        n1.receiveVoteReplyOfTerm(term, n1.awaitElection(), false);
+        n1.receiveDenialInTerm(term, n1.awaitElection());
         n1.run(Duration.ofMillis(5));
         for (int round = 0; round < 10; round++) {
             List<Integer> candidates = new ArrayList<>(List.of(2, 3, 4, 5));
-            expectVoteGranted(n1, candidates.remove(n1.random().nextInt(candidates.size())), term);
+            expectVoteGranted(
+                    n1,
+                    peer(candidates.remove(n1.random().nextInt(candidates.size())))
+                            .inTerm(term));
             for (int restarts = 1; restarts <= 2; restarts++) {
                 for (int i = 0; i < restarts; i++) {
                     n1.restart();
                 }
-                expectVoteDenied(n1, candidates.remove(n1.random().nextInt(candidates.size())), term, term);
+                expectVoteDenied(
+                        n1,
+                        peer(candidates.remove(n1.random().nextInt(candidates.size())))
+                                .inTerm(term));
             }
             if (n1.random().nextBoolean()) {
                 n1.restart(); // so the first request after a restart is not always one to deny
@@ -60,19 +71,19 @@ final class Lab1PaperPersistenceTests {
     void aServerDoesNotReturnToAnOlderTermWhenItRestarts(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         long term = randomTerm(n1);
-        n1.appendEntries(2, term, 0, 0, 0);
+        n1.receive(peer(N2).inTerm(term).heartbeat());
         n1.restart();
-        expectVoteDenied(n1, 3, term - 1, term);
-        AppendEntriesReply reply = n1.appendEntries(3, term - 1, 0, 0, 0);
+        expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
+        AppendEntriesReply reply = n1.receive(peer(N3).inTerm(term - 1).heartbeat());
         Text facts =
                 Text.of("raft-tests.older-leader-after-restart", term, reply.getSuccess(), reply.getTerm(), term - 1);
         n1.require(!reply.getSuccess() && reply.getTerm() == term, Property.DURABILITY, TERM, facts);
-        expectVoteGranted(n1, 3, term + 2); // in the term of its leader, n1 need not vote for anybody
+        expectVoteGranted(n1, peer(N3).inTerm(term + 2)); // in the term of its leader, n1 need not vote for anybody
         long newerTerm = term + n1.random().nextInt(10, 30);
-        n1.receiveVoteReplyOfTerm(newerTerm, n1.awaitElection(), false);
+        n1.receiveDenialInTerm(newerTerm, n1.awaitElection());
         n1.run(Duration.ofMillis(5));
         n1.restart();
-        expectVoteDenied(n1, 2, newerTerm - 1, newerTerm);
+        expectVoteDenied(n1, peer(N2).inTerm(newerTerm - 1), /* currentTerm= */ newerTerm);
     }
 
     @Graded(step = "1C", points = 1, rules = "1C.1")
@@ -81,8 +92,8 @@ final class Lab1PaperPersistenceTests {
         for (int round = 0; round < 3; round++) {
             long term = n1.awaitElection().request().getTerm();
             n1.restart();
-            expectVoteDenied(n1, 2, term, term);
-            expectVoteDenied(n1, 3, term - 1, term);
+            expectVoteDenied(n1, peer(N2).inTerm(term));
+            expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
             long next = n1.awaitElection().request().getTerm();
             Text facts = Text.of("raft-tests.election-after-restart", term, next);
             n1.require(next == term + 1, Property.DURABILITY, TERM, facts);
@@ -94,21 +105,17 @@ final class Lab1PaperPersistenceTests {
     @Graded(step = "1C", points = 1, rules = "1C.3 1C.4 1C.6")
     void acknowledgedEntriesSurviveARestart(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.fillLog(2, 1, 1, 2);
+        n1.fillLog(N2, logWithTerms(1, 1, 2));
         n1.restart();
-        expectEntryKept(n1, n1.appendEntries(2, 2, 3, 2, 0), Text.of("raft-tests.heartbeat-after-index-of-term", 3, 2));
-        long term = expectLastEntry(n1, 3, 2);
+        expectEntryKept(n1, peer(N2).inTerm(2).heartbeat().after("3@2"));
+        long term = expectLastEntry(n1, "3@2");
         LogEntry second = entry(term + 1, "second");
-        expectEntryKept(
-                n1, n1.appendEntries(3, term + 1, 1, 1, 0, second), Text.of("raft-tests.new-entry-after", 1, 1));
+        expectEntryKept(n1, peer(N3).inTerm(term + 1).entries(second).after("1@1"));
         n1.restart();
         n1.restart();
-        expectLastEntry(n1, 2, term + 1);
+        expectLastEntry(n1, "2@" + (term + 1));
         LogEntry third = entry(term + 5, "third");
-        expectEntryKept(
-                n1,
-                n1.appendEntries(3, term + 5, 2, term + 1, 0, third),
-                Text.of("raft-tests.new-entry-after", 2, term + 1));
+        expectEntryKept(n1, peer(N3).inTerm(term + 5).entries(third).after("2@" + (term + 1)));
         n1.restart();
         n1.run(SHORT_TIME);
         Text facts = Text.of("raft-tests.applied-after-restart", n1.lastApplied());
@@ -116,9 +123,8 @@ final class Lab1PaperPersistenceTests {
                 n1.lastApplied() == 0, Property.STATE_MACHINE_SAFETY, Text.of("raft-tests.must-relearn-commit"), facts);
         expectEntryKept(
                 n1,
-                n1.appendEntries(3, term + 5, 3, term + 5, 3),
-                Text.of("raft-tests.heartbeat-after-index-of-term", 3, term + 5));
-        expectApplied(n1, 1, "1@1", "second", "third");
+                peer(N3).inTerm(term + 5).heartbeat().after("3@" + (term + 5)).leaderCommit(3));
+        expectApplied(n1, /* firstIndex= */ 1, "1@1", "second", "third");
     }
 
     @Graded(step = "1C", points = 1, rules = "1C.2 1C.5")
@@ -127,7 +133,7 @@ final class Lab1PaperPersistenceTests {
         long term = n1.becomeLeader();
         ProposedEntry first = Lab1PaperLeaderTests.propose(n1, "first");
         ProposedEntry second = Lab1PaperLeaderTests.propose(n1, "second");
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         Lab1PaperLeaderTests.expectCommitted(n1, first, "first", n2);
         Lab1PaperLeaderTests.expectCommitted(n1, second, "second", n2);
         n1.run(Duration.ofSeconds(1));
@@ -135,13 +141,13 @@ final class Lab1PaperPersistenceTests {
         n1.discardRequests();
         n1.run(SHORT_TIME);
         n1.require(
-                n1.pollAppendEntries(2, any -> true).isEmpty(),
+                n1.pollAppendEntries(N2, any -> true).isEmpty(),
                 Text.of("raft-tests.must-start-as-follower"),
                 Text.of("raft-tests.leads-after-restart", term));
-        expectLastEntry(n1, second.index(), term);
+        expectLastEntry(n1, second.index() + "@" + term);
 
-        n1.becomeLeader(2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        n1.becomeLeader(N2);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         Lab1PaperLeaderTests.commit(n1, "third", n3);
         n1.require(
                 n3.entryAt(second.index()).equals(Optional.of(entry(term, "second"))),
@@ -159,7 +165,7 @@ final class Lab1PaperPersistenceTests {
         Lab1PaperLeaderTests.Figure8 figure = Lab1PaperLeaderTests.playFigure8(n1, n1::restart);
         ProposedEntry newEntry = Lab1PaperLeaderTests.playFigure8e(n1, figure);
         n1.restart();
-        expectLastEntry(n1, newEntry.index(), figure.term());
+        expectLastEntry(n1, newEntry.index() + "@" + figure.term());
     }
 
     // ---- expectations ---------------------------------------------------------------------------------------------
@@ -172,46 +178,56 @@ final class Lab1PaperPersistenceTests {
      * Sends a RequestVote with a random last entry, so that requests to grant and requests to deny look alike. The log
      * of n1 must be empty, so that every candidate's log is at least as up-to-date.
      */
-    private static RequestVoteReply requestVote(RaftNodeUnderTest n1, int candidate, long term) {
+    private static RequestVoteReply requestVote(RaftNodeUnderTest n1, Peer.InTerm candidate) {
+        long term = candidate.term();
         long lastIndex = term <= 1 ? 0 : n1.random().nextInt(1, 100);
         long lastTerm = term <= 1 ? 0 : n1.random().nextLong(1, term);
-        return n1.requestVote(candidate, term, lastIndex, lastTerm);
+        return n1.receive(candidate.voteRequest().lastEntry(lastIndex, lastTerm));
     }
 
-    /** Expects that n1 grants its vote to {@code n<candidate>} in {@code term}. */
-    private static void expectVoteGranted(RaftNodeUnderTest n1, int candidate, long term) {
-        Lab1PaperElectionTests.expectGranted(n1, requestVote(n1, candidate, term), candidate, term);
+    /** Expects that n1 grants its vote to {@code candidate}. */
+    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.InTerm candidate) {
+        Lab1PaperElectionTests.expectGranted(n1, requestVote(n1, candidate), candidate);
     }
 
     /**
-     * Expects that n1, whose term was {@code currentTerm} before its restart, does not vote for {@code n<candidate>} in
-     * {@code term}.
+     * Expects that n1, whose term was {@code currentTerm} before its restart, does not vote for {@code candidate}.
      */
-    private static void expectVoteDenied(RaftNodeUnderTest n1, int candidate, long term, long currentTerm) {
-        RequestVoteReply reply = requestVote(n1, candidate, term);
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.InTerm candidate, long currentTerm) {
+        long term = candidate.term();
+        RequestVoteReply reply = requestVote(n1, candidate);
         Text replyTermAfterRestart =
-                Text.of("raft-tests.reply-term-after-restart", currentTerm, "n" + candidate, reply.getTerm());
+                Text.of("raft-tests.reply-term-after-restart", currentTerm, "n" + candidate.sender(), reply.getTerm());
         n1.require(reply.getTerm() == currentTerm, Property.DURABILITY, TERM, replyTermAfterRestart);
         n1.require(
                 !reply.getVoteGranted(),
                 term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE,
                 VOTE,
                 term < currentTerm
-                        ? Text.of("raft-tests.older-vote-after-restart", currentTerm, "n" + candidate, term)
-                        : Text.of("raft-tests.second-vote-after-restart", "n" + candidate, term));
+                        ? Text.of("raft-tests.older-vote-after-restart", currentTerm, "n" + candidate.sender(), term)
+                        : Text.of("raft-tests.second-vote-after-restart", "n" + candidate.sender(), term));
     }
 
-    /**
-     * Expects that {@code reply} is successful, because n1 still has the entry at the request's {@code prev_log_index}.
-     *
-     * @param request describes the request in messages
-     */
-    private static void expectEntryKept(RaftNodeUnderTest n1, AppendEntriesReply reply, Text request) {
-        n1.require(reply.getSuccess(), Property.DURABILITY, LOG, Text.of("raft-tests.rejected-after-restart", request));
+    /** Expects that n1 is in the term of {@code candidate}, and does not vote for it. */
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.InTerm candidate) {
+        expectVoteDenied(n1, candidate, candidate.term());
+    }
+
+    /** Expects that n1 accepts {@code request}, because it still has the entry at {@code prev_log_index}. */
+    private static void expectEntryKept(RaftNodeUnderTest n1, Peer.AppendEntries request) {
+        long index = request.message().getPrevLogIndex();
+        long term = request.message().getPrevLogTerm();
+        Text description = request.message().getEntriesCount() == 0
+                ? Text.of("raft-tests.heartbeat-after-index-of-term", index, term)
+                : Text.of("raft-tests.new-entry-after", index, term);
+        Text facts = Text.of("raft-tests.rejected-after-restart", description);
+        n1.require(n1.receive(request).getSuccess(), Property.DURABILITY, LOG, facts);
     }
 
     /** Checks that n1's next vote request names this last log entry; returns the term of that request. */
-    private static long expectLastEntry(RaftNodeUnderTest n1, long index, long term) {
+    private static long expectLastEntry(RaftNodeUnderTest n1, String entry) {
+        long index = Peer.indexOf(entry);
+        long term = Peer.termOf(entry);
         RequestVoteRequest vote = n1.awaitElection().request();
         Text facts = Text.of(
                 "raft-tests.last-entry-after-restart", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());

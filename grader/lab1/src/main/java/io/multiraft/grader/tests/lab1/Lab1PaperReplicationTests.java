@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -14,6 +19,7 @@ import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -37,23 +43,24 @@ final class Lab1PaperReplicationTests {
     @Graded(step = "1B", points = 1, rules = "1B.1")
     void aServerVotesOnlyForCandidatesWithAnUpToDateLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.fillLog(2, 1, 1, 3);
-        expectVote(n1, 10, 2, 3, false);
-        expectVote(n1, 11, 0, 0, false);
-        expectVote(n1, 12, 3, 2, false);
-        expectVote(n1, 13, 9, 2, false);
-        expectVote(n1, 14, 3, 3, true);
-        expectVote(n1, 15, 4, 3, true);
-        expectVote(n1, 16, 9, 1, false);
-        expectVote(n1, 17, 1, 4, true);
-        expectVote(n1, 18, 9, 5, true);
+        n1.fillLog(N2, logWithTerms(1, 1, 3));
+        expectVoteDenied(n1, peer(N3).inTerm(10).voteRequest().lastEntry("2@3"));
+        expectVoteDenied(n1, peer(N3).inTerm(11).voteRequest());
+        expectVoteDenied(n1, peer(N3).inTerm(12).voteRequest().lastEntry("3@2"));
+        expectVoteDenied(n1, peer(N3).inTerm(13).voteRequest().lastEntry("9@2"));
+        expectVoteGranted(n1, peer(N3).inTerm(14).voteRequest().lastEntry("3@3"));
+        expectVoteGranted(n1, peer(N3).inTerm(15).voteRequest().lastEntry("4@3"));
+        expectVoteDenied(n1, peer(N3).inTerm(16).voteRequest().lastEntry("9@1"));
+        expectVoteGranted(n1, peer(N3).inTerm(17).voteRequest().lastEntry("1@4"));
+        expectVoteGranted(n1, peer(N3).inTerm(18).voteRequest().lastEntry("9@5"));
 
-        n1.requestVote(3, 19, 2, 3); // the new term may reset the timer, but the requests after it must not
+        // the new term may reset the timer, but the requests after it must not
+        n1.receive(peer(N3).inTerm(19).voteRequest().lastEntry("2@3"));
         Duration begin = n1.now();
         n1.discardRequests();
-        while (n1.pollVoteRequest(2, 0).isEmpty()) {
+        while (n1.pollVoteRequest(N2, /* term= */ 0).isEmpty()) {
             n1.run(Duration.ofMillis(20));
-            n1.requestVote(3, 19, 2, 3);
+            n1.receive(peer(N3).inTerm(19).voteRequest().lastEntry("2@3"));
             n1.require(
                     n1.now().minus(begin).compareTo(TIMEOUT_MAX.plusMillis(100)) < 0,
                     Property.LIVENESS,
@@ -62,10 +69,20 @@ final class Lab1PaperReplicationTests {
         }
     }
 
+    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ true);
+    }
+
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ false);
+    }
+
     /** Expects that n1, whose last entry is at index 3 with term 3, votes for n3 if and only if {@code granted}. */
-    private static void expectVote(
-            RaftNodeUnderTest n1, long term, long lastLogIndex, long lastLogTerm, boolean granted) {
-        RequestVoteReply reply = n1.requestVoteUntilHeard(3, term, lastLogIndex, lastLogTerm);
+    private static void expectVote(RaftNodeUnderTest n1, Peer.RequestVote request, boolean granted) {
+        long term = request.message().getTerm();
+        long lastLogIndex = request.message().getLastLogIndex();
+        long lastLogTerm = request.message().getLastLogTerm();
+        RequestVoteReply reply = n1.receiveUntilHeard(request);
         n1.require(
                 reply.getVoteGranted() == granted && reply.getTerm() == term,
                 reply.getVoteGranted() && !granted ? Property.LEADER_COMPLETENESS : Property.PROTOCOL,
@@ -78,15 +95,13 @@ final class Lab1PaperReplicationTests {
     @Graded(step = "1B", points = 1, rules = "1B.2 1B.5")
     void aFollowerAcceptsEntriesOnlyAfterAMatchingEntry(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 4, 4, 5);
-        n1.fillLog(2, 1, 1, 2);
-        expectRejected(n1, n1.appendEntries(3, 5, 5, 5, 2), 5, 5);
-        expectRejected(n1, n1.appendEntries(3, 5, 4, 4, 2, log[4]), 4, 4);
-        expectRejected(n1, n1.appendEntries(3, 5, 3, 4, 2, log[3], log[4]), 3, 4);
-        expectAccepted(
-                n1, n1.appendEntries(3, 5, 2, 1, 0, log[2], log[3], log[4]), after(and("3@4, 4@4", "5@5"), "2@1"));
-        expectHeartbeatAccepted(n1, 3, 5, 5, 5, 0);
-        expectHeartbeatAccepted(n1, 3, 5, 5, 5, 5);
+        n1.fillLog(N2, logWithTerms(1, 1, 2));
+        expectRejected(n1, peer(N3).inTerm(5).heartbeat().after("5@5").leaderCommit(2));
+        expectRejected(n1, peer(N3).inTerm(5).entries("5@5").after("4@4").leaderCommit(2));
+        expectRejected(n1, peer(N3).inTerm(5).entries("4@4", "5@5").after("3@4").leaderCommit(2));
+        expectAccepted(n1, peer(N3).inTerm(5).entries("3@4", "4@4", "5@5").after("2@1"));
+        expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5"));
+        expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5").leaderCommit(5));
         expectApplied(n1, CONSISTENCY, "1@1", "2@1", "3@4", "4@4", "5@5");
         checkLargeTerms(trial.nodeWithScriptedPeers(3));
     }
@@ -94,18 +109,24 @@ final class Lab1PaperReplicationTests {
     /** Detects code that stores a term in an {@code int}, or compares boxed terms with {@code ==}. */
     private static void checkLargeTerms(RaftNodeUnderTest n1) {
         long large = 3_000_000_000L;
-        n1.fillLog(2, 300, 300, large);
+        n1.fillLog(N2, logWithTerms(300, 300, large));
         expectAccepted(
                 n1,
-                n1.appendEntries(3, large + 1, 2, 300, 2, entry(large + 1, "new")),
-                after("3@" + (large + 1), "2@300"));
-        expectHeartbeatAccepted(n1, 3, large + 1, 3, large + 1, 3);
+                peer(N3).inTerm(large + 1)
+                        .entries(entry(large + 1, "new"))
+                        .after("2@300")
+                        .leaderCommit(2));
+        expectAccepted(
+                n1,
+                peer(N3).inTerm(large + 1).heartbeat().after("3@" + (large + 1)).leaderCommit(3));
         expectApplied(n1, CONSISTENCY, "1@300", "2@300", "new");
     }
 
-    /** Expects that n1, with three entries of the terms 1, 1 and 2, has rejected a request of the leader of term 5. */
-    private static void expectRejected(
-            RaftNodeUnderTest n1, AppendEntriesReply reply, long prevLogIndex, long prevLogTerm) {
+    /** Expects that n1, with three entries of the terms 1, 1 and 2, rejects a request of the leader of term 5. */
+    private static void expectRejected(RaftNodeUnderTest n1, Peer.AppendEntries request) {
+        long prevLogIndex = request.message().getPrevLogIndex();
+        long prevLogTerm = request.message().getPrevLogTerm();
+        AppendEntriesReply reply = n1.receive(request);
         Text replyToMismatch =
                 Text.of("raft-tests.reply-to-mismatch", prevLogIndex, prevLogTerm, reply.getSuccess(), reply.getTerm());
         n1.require(
@@ -123,52 +144,53 @@ final class Lab1PaperReplicationTests {
     @Graded(step = "1B", points = 1, rules = "1B.3")
     void aConflictingEntryIsDeletedWithAllThatFollowIt(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.fillLog(2, 1, 1, 1, 1);
-        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 0, entry(2, "2@2")), after("2@2", "1@1"));
-        expectLastEntry(n1, 2, 2, CONFLICT);
-        expectAccepted(
-                n1, n1.appendEntries(2, 7, 0, 0, 0, RaftNodeUnderTest.log(1, 7, 7, 7)), and("1@1, 2@7, 3@7", "4@7"));
-        expectAccepted(
-                n1, n1.appendEntries(3, 8, 2, 7, 0, entry(8, "3@8"), entry(8, "4@8")), after(and("3@8", "4@8"), "2@7"));
-        expectHeartbeatAccepted(n1, 3, 8, 4, 8, 4);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
+        expectAccepted(n1, peer(N3).inTerm(2).entries("2@2").after("1@1"));
+        expectLastEntry(n1, "2@2", CONFLICT);
+        expectAccepted(n1, peer(N2).inTerm(7).entries("1@1", "2@7", "3@7", "4@7"));
+        expectAccepted(n1, peer(N3).inTerm(8).entries("3@8", "4@8").after("2@7"));
+        expectAccepted(n1, peer(N3).inTerm(8).heartbeat().after("4@8").leaderCommit(4));
         expectApplied(n1, CONFLICT, "1@1", "2@7", "3@8", "4@8");
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.3 1B.4")
     void lateAndDuplicatedRequestsNeitherDeleteNorRepeatEntries(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1);
-        n1.fillLog(2, 1, 1, 1, 1);
-        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0, log[0], log[1]), again(and("1@1", "2@1")));
-        expectAccepted(n1, n1.appendEntries(2, 1, 1, 1, 0), Text.of("raft-tests.late-heartbeat"));
-        expectAccepted(n1, n1.appendEntries(2, 1, 0, 0, 0), Text.of("raft-tests.late-first-heartbeat"));
-        expectAccepted(n1, n1.appendEntries(2, 1, 2, 1, 0, log[2]), again("3@1"));
-        expectLastEntry(n1, 4, 1, CONFLICT);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
+        expectAcceptedAgain(n1, peer(N2).inTerm(1).entries("1@1", "2@1"));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("1@1"), Text.of("raft-tests.late-heartbeat"));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat(), Text.of("raft-tests.late-first-heartbeat"));
+        expectAcceptedAgain(n1, peer(N2).inTerm(1).entries("3@1").after("2@1"));
+        expectLastEntry(n1, "4@1", CONFLICT);
 
         expectAccepted(
-                n1, n1.appendEntries(2, 9, 2, 1, 0, log[2], log[3], log[4]), Text.of("raft-tests.old-and-new-entries"));
-        expectHeartbeatAccepted(n1, 2, 9, 5, 1, 4);
-        expectAccepted(n1, n1.appendEntries(2, 9, 2, 1, 3, log[2]), again("3@1"));
-        expectAccepted(n1, n1.appendEntries(2, 9, 4, 1, 5, log[4]), again("5@1"));
+                n1,
+                peer(N2).inTerm(9).entries("3@1", "4@1", "5@1").after("2@1"),
+                Text.of("raft-tests.old-and-new-entries"));
+        expectAccepted(n1, peer(N2).inTerm(9).heartbeat().after("5@1").leaderCommit(4));
+        expectAcceptedAgain(n1, peer(N2).inTerm(9).entries("3@1").after("2@1").leaderCommit(3));
+        expectAcceptedAgain(n1, peer(N2).inTerm(9).entries("5@1").after("4@1").leaderCommit(5));
         expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@1", "5@1");
-        expectLastEntry(n1, 5, 1, CONFLICT);
+        expectLastEntry(n1, "5@1", CONFLICT);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.6 1B.7")
     void aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 2, 2, 2);
-        n1.fillLog(2, 1, 1, 1, 1);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
         expectApplied(n1, COMMIT);
-        expectHeartbeatAccepted(n1, 3, 2, 1, 1, 3);
+        expectAccepted(n1, peer(N3).inTerm(2).heartbeat().after("1@1").leaderCommit(3));
         expectApplied(n1, COMMIT, "1@1");
-        expectAccepted(n1, n1.appendEntries(3, 2, 1, 1, 3, log[1]), after("2@2", "1@1"));
+        expectAccepted(n1, peer(N3).inTerm(2).entries("2@2").after("1@1").leaderCommit(3));
         expectApplied(n1, COMMIT, "1@1", "2@2");
-        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 3, log[2], log[3]), after(and("3@2", "4@2"), "2@2"));
+        expectAccepted(n1, peer(N3).inTerm(2).entries("3@2", "4@2").after("2@2").leaderCommit(3));
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
-        expectAccepted(n1, n1.appendEntries(3, 2, 2, 2, 2, log[2]), Text.of("raft-tests.lower-leader-commit"));
+        expectAccepted(
+                n1,
+                peer(N3).inTerm(2).entries("3@2").after("2@2").leaderCommit(2),
+                Text.of("raft-tests.lower-leader-commit"));
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
-        expectHeartbeatAccepted(n1, 3, 2, 4, 2, 4);
+        expectAccepted(n1, peer(N3).inTerm(2).heartbeat().after("4@2").leaderCommit(4));
         expectApplied(n1, COMMIT, "1@1", "2@2", "3@2", "4@2");
     }
 
@@ -178,16 +200,19 @@ final class Lab1PaperReplicationTests {
     void eachFollowerInFigure7EndsUpWithTheLeadersLog(RaftTrial trial) {
         for (Figure7Log initialLog : Figure7Log.FOLLOWERS) {
             RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-            n1.fillLog(2, initialLog.entries());
+            n1.fillLog(N2, initialLog.entries());
             int matchIndex = backUpToMatch(n1, initialLog);
-            LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8);
+            LogEntry[] log = logWithTerms(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8);
             LogEntry[] missing = Arrays.copyOfRange(log, matchIndex, log.length);
             expectAccepted(
                     n1,
-                    n1.appendEntries(3, 8, matchIndex, Figure7Log.LEADER.term(matchIndex), 11, missing),
+                    peer(N3).inTerm(8)
+                            .entries(missing)
+                            .after(matchIndex, Figure7Log.LEADER.term(matchIndex))
+                            .leaderCommit(11),
                     Text.of("raft-tests.missing-entries"));
             expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@4", "5@4", "6@5", "7@5", "8@6", "9@6", "10@6", "11@8");
-            expectLastEntry(n1, 11, 8, CONFLICT);
+            expectLastEntry(n1, "11@8", CONFLICT);
         }
     }
 
@@ -203,7 +228,8 @@ final class Lab1PaperReplicationTests {
         }
         for (int index = Figure7Log.LEADER.length(); index >= matchIndex; index--) {
             long term = Figure7Log.LEADER.term(index);
-            boolean accepted = n1.appendEntries(3, 8, index, term, 0).getSuccess();
+            boolean accepted = n1.receive(peer(N3).inTerm(8).heartbeat().after(index, term))
+                    .getSuccess();
             n1.require(
                     accepted == (index == matchIndex),
                     accepted ? Property.LOG_MATCHING : Property.PROTOCOL,
@@ -222,27 +248,36 @@ final class Lab1PaperReplicationTests {
         return reply.getVoteGranted() ? Text.of("raft-tests.granted-vote") : Text.of("raft-tests.denied-vote");
     }
 
-    private static void expectHeartbeatAccepted(
-            RaftNodeUnderTest n1, int leader, long term, long prevIndex, long prevTerm, long commitIndex) {
-        Text heartbeat = Text.of("raft-tests.heartbeat-after-entry", prevIndex, prevTerm);
-        expectAccepted(n1, n1.appendEntries(leader, term, prevIndex, prevTerm, commitIndex), heartbeat);
+    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request) {
+        long index = request.message().getPrevLogIndex();
+        long term = request.message().getPrevLogTerm();
+        if (request.message().getEntriesCount() == 0) {
+            expectAccepted(n1, request, Text.of("raft-tests.heartbeat-after-entry", index, term));
+        } else if (index == 0) {
+            expectAccepted(n1, request, entriesOf(request));
+        } else {
+            expectAccepted(n1, request, Text.of("raft-tests.entries-after", entriesOf(request), index + "@" + term));
+        }
     }
 
-    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, Text description) {
+    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request, Text description) {
+        AppendEntriesReply reply = n1.receive(request);
         Text facts = Text.of("raft-tests.rejected-entries", reply.getTerm(), description);
         n1.require(reply.getSuccess(), Text.of("raft-tests.must-accept-entries"), facts);
     }
 
-    private static Text and(String entries, String last) {
-        return Text.join("text.join.and", List.of(entries, last));
+    /** Expects that n1 accepts entries that it has already. */
+    private static void expectAcceptedAgain(RaftNodeUnderTest n1, Peer.AppendEntries request) {
+        expectAccepted(n1, request, Text.of("raft-tests.entries-again", entriesOf(request)));
     }
 
-    private static Text after(Object entries, String prev) {
-        return Text.of("raft-tests.entries-after", entries, prev);
-    }
-
-    private static Text again(Object entries) {
-        return Text.of("raft-tests.entries-again", entries);
+    private static Text entriesOf(Peer.AppendEntries request) {
+        List<String> entries = new ArrayList<>();
+        long index = request.message().getPrevLogIndex();
+        for (LogEntry entry : request.message().getEntriesList()) {
+            entries.add(++index + "@" + entry.getTerm());
+        }
+        return Text.list(entries);
     }
 
     /** Checks that n1 has applied exactly {@code commands}, from index 1 on. */
@@ -265,7 +300,9 @@ final class Lab1PaperReplicationTests {
     }
 
     /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, Text rule) {
+    private static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
+        long index = Peer.indexOf(entry);
+        long term = Peer.termOf(entry);
         RequestVoteRequest vote = n1.awaitElection().request();
         Text facts = Text.of("raft-tests.wrong-last-entry", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());
         boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
 
@@ -11,6 +15,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
@@ -59,8 +64,8 @@ final class Lab1PaperSnapshotTests {
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         long term = n1.becomeLeader();
-        ProposedEntry last = commitLargeCommands(n1, new ScriptedFollower(n1, 2));
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        ProposedEntry last = commitLargeCommands(n1, new ScriptedFollower(n1, N2));
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         expectOneSnapshot(n1, n3);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
         int chunks = n3.chunks().size();
@@ -86,14 +91,14 @@ final class Lab1PaperSnapshotTests {
     private static void checkConflictInCompactedPart(RaftNodeUnderTest n1, boolean isLate) {
         int compacted = RaftDimensions.TRAILING_ENTRIES + 8;
         LogEntry[] log = logOfTerm(2, compacted + 2);
-        n1.fillLog(2, log);
-        expectHeartbeatAccepted(n1, 2, log.length, compacted);
+        n1.fillLog(N2, log);
+        expectAccepted(n1, peer(N2).inTerm(2).heartbeat().after(log.length, 2).leaderCommit(compacted));
         expectLastApplied(n1, compacted);
-        n1.becomeLeader(2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3, logOfTerm(1, 3 * compacted));
+        n1.becomeLeader(N2);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3, logOfTerm(1, 3 * compacted));
         n3.enableConflictHints();
         if (isLate) {
-            ScriptedFollower n2 = new ScriptedFollower(n1, 2, log);
+            ScriptedFollower n2 = new ScriptedFollower(n1, N2, log);
             n3.holdReplies(any -> true);
             ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
             for (int i = 0; i < compacted; i++) {
@@ -109,7 +114,7 @@ final class Lab1PaperSnapshotTests {
     private static LogEntry[] logOfTerm(long term, int length) {
         long[] terms = new long[length];
         Arrays.fill(terms, term);
-        return RaftNodeUnderTest.log(terms);
+        return logWithTerms(terms);
     }
 
     private static void expectEachRecordSentAboutOnce(RaftNodeUnderTest n1, ScriptedFollower n3) {
@@ -132,19 +137,19 @@ final class Lab1PaperSnapshotTests {
      */
     private static void checkRepliesToHeartbeatsRepeatNoChunk(RaftNodeUnderTest n1) {
         n1.becomeLeader();
-        ScriptedFollower n2 = new ScriptedFollower(n1, 2);
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         commitLargeCommands(n1, n2);
-        awaitChunk(n1, 0);
+        awaitChunk(n1, /* offset= */ 0);
         ScriptedFollower.respondFor(n1, Duration.ofSeconds(1), n2);
         countChunks(n1, 0);
         int replies = 0;
         for (; replies < 20; replies++) {
             Optional<Incoming<AppendEntriesRequest>> heartbeat =
-                    n1.pollAppendEntries(3, any -> any.getPrevLogIndex() > 0);
+                    n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0);
             if (heartbeat.isEmpty()) {
                 break;
             }
-            n1.receiveRejection(heartbeat.get(), 0, 0);
+            n1.receiveRejection(heartbeat.get(), /* conflictTerm= */ 0, /* conflictIndex= */ 0);
             n1.run(Duration.ofMillis(1));
         }
         n1.run(Duration.ofMillis(5));
@@ -162,7 +167,7 @@ final class Lab1PaperSnapshotTests {
      * chunks would be sent as often as the first one.
      */
     private static void checkRepliesToCopiesRepeatNoChunk(RaftNodeUnderTest n1) {
-        List<Incoming<InstallSnapshotRequest>> unanswered = new ArrayList<>(List.of(awaitChunk(n1, 0)));
+        List<Incoming<InstallSnapshotRequest>> unanswered = new ArrayList<>(List.of(awaitChunk(n1, /* offset= */ 0)));
         Duration end = n1.now().plusSeconds(2);
         while (unanswered.size() < 2 * MAX_COPIES_AT_ONCE && n1.now().compareTo(end) < 0) {
             pollChunk(n1).filter(chunk -> chunk.request().getOffset() == 0).ifPresent(unanswered::add);
@@ -185,7 +190,7 @@ final class Lab1PaperSnapshotTests {
     /** Takes all chunks that have arrived at n3, and counts those with this offset. */
     private static int countChunks(RaftNodeUnderTest n1, long offset) {
         int count = 0;
-        for (var chunk = n1.pollInstallSnapshot(3); chunk.isPresent(); chunk = n1.pollInstallSnapshot(3)) {
+        for (var chunk = n1.pollInstallSnapshot(N3); chunk.isPresent(); chunk = n1.pollInstallSnapshot(N3)) {
             count += chunk.get().request().getOffset() == offset ? 1 : 0;
         }
         return count;
@@ -223,10 +228,10 @@ final class Lab1PaperSnapshotTests {
     void aLeaderResendsLostChunksAndRestartsASnapshotOnRequest(RaftTrial trial) {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         n1.becomeLeader();
-        commitLargeCommands(n1, new ScriptedFollower(n1, 2));
-        awaitChunk(n1, 0);
-        boolean isDone = awaitChunk(n1, 0).request().getDone();
-        Incoming<InstallSnapshotRequest> thirdAttempt = awaitChunk(n1, 0);
+        commitLargeCommands(n1, new ScriptedFollower(n1, N2));
+        awaitChunk(n1, /* offset= */ 0);
+        boolean isDone = awaitChunk(n1, /* offset= */ 0).request().getDone();
+        Incoming<InstallSnapshotRequest> thirdAttempt = awaitChunk(n1, /* offset= */ 0);
         int records = thirdAttempt.request().getRecordsCount();
         n1.require(records > 0 && !isDone, SEND_SNAPSHOT, Text.of("raft-tests.wrong-first-chunk", records, isDone));
         long nextOffset = records;
@@ -236,16 +241,16 @@ final class Lab1PaperSnapshotTests {
         long offset = repeated.request().getOffset();
         n1.require(offset >= nextOffset, SEND_SNAPSHOT, Text.of("raft-tests.earlier-chunk-resent", nextOffset, offset));
         requestOffset(n1, repeated, 0);
-        Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, 0);
+        Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, /* offset= */ 0);
         if (!repeated.request().getDone()) {
             // the chunks that seemed to be lost have arrived after all, so n3 needs neither of the first two
             long afterSecond = offset + repeated.request().getRecordsCount();
             requestOffset(n1, restarted, afterSecond);
             requestOffset(n1, awaitChunk(n1, afterSecond), 0);
-            awaitChunk(n1, 0);
+            awaitChunk(n1, /* offset= */ 0);
         }
 
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
         checkRepliesToHeartbeatsRepeatNoChunk(nodeWithCompaction(trial));
@@ -287,9 +292,9 @@ final class Lab1PaperSnapshotTests {
      */
     private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(RaftNodeUnderTest n1) {
         n1.run(Duration.ofMillis(1));
-        n1.pollAppendEntries(3, any -> any.getPrevLogIndex() > 0 && any.getTerm() == n1.leaderTerm())
-                .ifPresent(entries -> n1.receiveRejection(entries, 0, 0));
-        return n1.pollInstallSnapshot(3);
+        n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0 && any.getTerm() == n1.leaderTerm())
+                .ifPresent(entries -> n1.receiveRejection(entries, /* conflictTerm= */ 0, /* conflictIndex= */ 0));
+        return n1.pollInstallSnapshot(N3);
     }
 
     /** n3 replies to a chunk, and asks for the chunk at {@code nextOffset}. */
@@ -317,57 +322,72 @@ final class Lab1PaperSnapshotTests {
     void entriesNextToTheCompactedPartAreNeitherLostNorRepeated(RaftTrial trial) {
         checkFollowerCompacts(nodeWithCompaction(trial));
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-        n1.fillLog(2, Arrays.copyOf(log, 6));
-        expectHeartbeatAccepted(n1, 1, 6, 5);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1, 1, 1));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(5));
         expectLastApplied(n1, 5);
         expectAccepted(
-                n1, n1.appendEntries(2, 1, 4, 1, 5, log[4], log[5]), Text.of("raft-tests.entries-after-compacted"));
-        expectAccepted(n1, n1.appendEntries(2, 1, 4, 1, 5), Text.of("raft-tests.heartbeat-after-compacted"));
-        n1.appendEntries(2, 1, 0, 0, 5, log[0], log[1]);
-        AppendEntriesReply overlap = n1.appendEntries(2, 1, 2, 1, 5, log[2], log[3], log[4], log[5], log[6]);
-        if (!overlap.getSuccess()) {
-            expectAccepted(n1, n1.appendEntries(2, 1, 6, 1, 5, log[6]), Text.of("raft-tests.entry-at", 7));
-        }
-        expectHeartbeatAccepted(n1, 1, 7, 7);
-        expectLastApplied(n1, 7);
-        expectAccepted(n1, n1.appendEntries(2, 1, 7, 1, 8, log[7]), Text.of("raft-tests.entry-at", 8));
-        expectLastApplied(n1, 8);
-        expectAccepted(
-                n1, n1.appendEntries(2, 1, 8, 1, 8, log[8], log[9]), Text.of("raft-tests.entries-after-empty-log"));
-        n1.appendEntries(3, 2, 7, 1, 8, log[7], log[8], entry(2, "10@2"));
+                n1,
+                peer(N2).inTerm(1).entries("5@1", "6@1").after("4@1").leaderCommit(5),
+                Text.of("raft-tests.entries-after-compacted"));
         expectAccepted(
                 n1,
-                n1.appendEntries(3, 2, 8, 1, 8, log[8], entry(2, "10@2")),
+                peer(N2).inTerm(1).heartbeat().after("4@1").leaderCommit(5),
+                Text.of("raft-tests.heartbeat-after-compacted"));
+        n1.receive(peer(N2).inTerm(1).entries("1@1", "2@1").leaderCommit(5));
+        AppendEntriesReply overlap = n1.receive(peer(N2).inTerm(1)
+                .entries("3@1", "4@1", "5@1", "6@1", "7@1")
+                .after("2@1")
+                .leaderCommit(5));
+        if (!overlap.getSuccess()) {
+            expectAccepted(
+                    n1,
+                    peer(N2).inTerm(1).entries("7@1").after("6@1").leaderCommit(5),
+                    Text.of("raft-tests.entry-at", 7));
+        }
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("7@1").leaderCommit(7));
+        expectLastApplied(n1, 7);
+        expectAccepted(
+                n1, peer(N2).inTerm(1).entries("8@1").after("7@1").leaderCommit(8), Text.of("raft-tests.entry-at", 8));
+        expectLastApplied(n1, 8);
+        expectAccepted(
+                n1,
+                peer(N2).inTerm(1).entries("9@1", "10@1").after("8@1").leaderCommit(8),
+                Text.of("raft-tests.entries-after-empty-log"));
+        n1.receive(peer(N3).inTerm(2).entries("8@1", "9@1", "10@2").after("7@1").leaderCommit(8));
+        expectAccepted(
+                n1,
+                peer(N3).inTerm(2).entries("9@1", "10@2").after("8@1").leaderCommit(8),
                 Text.of("raft-tests.entry-of-new-leader"));
-        expectLastEntry(n1, 10, 2, LAST_INCLUDED);
+        expectLastEntry(n1, "10@2", LAST_INCLUDED);
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.2")
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
         checkFollowerCompacts(nodeWithCompaction(trial));
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        n1.fillLog(2, 1, 1, 2, 2);
-        expectHeartbeatAccepted(n1, 2, 4, 4);
+        n1.fillLog(N2, logWithTerms(1, 1, 2, 2));
+        expectAccepted(n1, peer(N2).inTerm(2).heartbeat().after("4@2").leaderCommit(4));
         expectLastApplied(n1, 4);
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 10);
-        expectLastEntry(n1, 4, 2, LAST_INCLUDED);
+        expectLastEntry(n1, "4@2", LAST_INCLUDED);
         n1.restart();
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 20);
-        expectLastEntry(n1, 4, 2, LAST_INCLUDED);
+        expectLastEntry(n1, "4@2", LAST_INCLUDED);
         n1.restart();
         expectAccepted(
-                n1, n1.appendEntries(3, 30, 4, 2, 5, entry(30, "5@30")), Text.of("raft-tests.entry-after-compacted"));
+                n1,
+                peer(N3).inTerm(30).entries("5@30").after("4@2").leaderCommit(5),
+                Text.of("raft-tests.entry-after-compacted"));
         expectLastApplied(n1, 5);
-        expectLastEntry(n1, 5, 30, LAST_INCLUDED);
+        expectLastEntry(n1, "5@30", LAST_INCLUDED);
     }
 
     /** The first entry is so large that the size of the storage shows whether it is still there. */
     private static void checkFollowerCompacts(RaftNodeUnderTest n1) {
         LogEntry[] log = logOfTerm(1, RaftDimensions.TRAILING_ENTRIES + 8);
         log[0] = entry(1, "1@1 " + SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES));
-        n1.fillLog(2, log);
-        expectHeartbeatAccepted(n1, 1, log.length, log.length);
+        n1.fillLog(N2, log);
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after(log.length, 1).leaderCommit(log.length));
         expectLastApplied(n1, log.length);
         n1.require(
                 n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
@@ -377,16 +397,26 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectVotesOfNodeWhoseLogEndsAtIndex4(RaftNodeUnderTest n1, long firstTerm) {
-        expectVote(n1, firstTerm, 3, 2, false);
-        expectVote(n1, firstTerm + 1, 9, 1, false);
-        expectVote(n1, firstTerm + 2, 0, 0, false);
-        expectVote(n1, firstTerm + 3, 4, 2, true);
-        expectVote(n1, firstTerm + 4, 1, 3, true);
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm).voteRequest().lastEntry("3@2"));
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"));
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 2).voteRequest());
+        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"));
+        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("1@3"));
     }
 
-    private static void expectVote(
-            RaftNodeUnderTest n1, long term, long lastLogIndex, long lastLogTerm, boolean granted) {
-        RequestVoteReply reply = n1.requestVoteUntilHeard(3, term, lastLogIndex, lastLogTerm);
+    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ true);
+    }
+
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ false);
+    }
+
+    private static void expectVote(RaftNodeUnderTest n1, Peer.RequestVote request, boolean granted) {
+        long term = request.message().getTerm();
+        long lastLogIndex = request.message().getLastLogIndex();
+        long lastLogTerm = request.message().getLastLogTerm();
+        RequestVoteReply reply = n1.receiveUntilHeard(request);
         Text decision = Lab1PaperReplicationTests.decision(reply);
         Text facts = Text.of("raft-tests.vote-after-compaction", decision, term, lastLogIndex, lastLogTerm);
         Property property = granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS;
@@ -398,35 +428,42 @@ final class Lab1PaperSnapshotTests {
     @Graded(step = "1D", points = 1, rules = "1D.3 1D.4")
     void snapshotsOfOlderTermsAndOfOlderStatesAreIgnored(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1);
-        n1.fillLog(2, 1, 1, 1, 1, 1, 1);
-        expectHeartbeatAccepted(n1, 1, 6, 4);
+        LogEntry[] log = logWithTerms(1, 1, 1, 1, 1, 1);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1, 1, 1));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(4));
         expectLastApplied(n1, 4);
         for (int index = 3; index <= 4; index++) {
-            InstallSnapshotReply reply = afterEntry(log, index).sendWhole(n1, 2, 1);
+            InstallSnapshotReply reply = n1.receive(
+                    peer(N2).inTerm(1).snapshot(afterEntry(log, index).whole()));
             Text oldSnapshotNotDone = Text.of("raft-tests.old-snapshot-not-done", index);
             n1.require(reply.getDone(), Property.LIVENESS, Text.of("raft-tests.must-reply-done"), oldSnapshotNotDone);
             expectLastApplied(n1, 4);
-            expectHeartbeatAccepted(n1, 1, 6, 4);
+            expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(4));
         }
-        n1.appendEntries(3, 5, 6, 1, 4);
-        InstallSnapshotReply replyToOlderTerm = afterEntry(log, 6).sendWhole(n1, 2, 1);
+        n1.receive(peer(N3).inTerm(5).heartbeat().after("6@1").leaderCommit(4));
+        InstallSnapshotReply replyToOlderTerm =
+                n1.receive(peer(N2).inTerm(1).snapshot(afterEntry(log, 6).whole()));
         n1.require(
                 !replyToOlderTerm.getDone() && replyToOlderTerm.getTerm() == 5,
                 Text.of("raft-tests.must-reject-older-snapshot"),
                 Text.of("raft-tests.reply-to-older-snapshot", replyToOlderTerm.getDone(), replyToOlderTerm.getTerm()));
         expectLastApplied(n1, 4);
-        InstallSnapshotReply replyToHigherTerm = afterEntry(log, 3).sendWhole(n1, 3, 8);
+        InstallSnapshotReply replyToHigherTerm =
+                n1.receive(peer(N3).inTerm(8).snapshot(afterEntry(log, 3).whole()));
         n1.require(
-                replyToHigherTerm.getTerm() == 8 && n1.requestVote(2, 7, 9, 6).getTerm() == 8,
+                replyToHigherTerm.getTerm() == 8
+                        && n1.receive(peer(N2).inTerm(7).voteRequest().lastEntry("9@6"))
+                                        .getTerm()
+                                == 8,
                 Text.of("raft-tests.must-adopt-term"),
                 replyToHigherTerm.getTerm() == 8
                         ? Text.of("raft-tests.term-of-snapshot-forgotten")
                         : Text.of("raft-tests.term-of-snapshot-ignored", replyToHigherTerm.getTerm()));
-        expectLastEntry(n1, 6, 1, INSTALL);
+        expectLastEntry(n1, "6@1", INSTALL);
         n1.restart(); // now only the state machine knows that four entries are committed
         n1.require(
-                afterEntry(log, 3).sendWhole(n1, 3, 20).getDone(),
+                n1.receive(peer(N3).inTerm(20).snapshot(afterEntry(log, 3).whole()))
+                        .getDone(),
                 Property.LIVENESS,
                 Text.of("raft-tests.must-reply-done"),
                 Text.of("raft-tests.old-snapshot-not-done", 3));
@@ -434,13 +471,13 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void checkChunksResetElectionTimer(RaftNodeUnderTest n1) {
-        ScriptedSnapshot state = afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1), 6);
+        ScriptedSnapshot state = afterEntry(logWithTerms(1, 1, 1, 1, 1, 1), 6);
         for (int chunk = 0; chunk < 15; chunk++) {
-            state.sendChunk(n1, 2, 1, 0);
+            n1.receive(peer(N2).inTerm(1).snapshot(state.chunkAt(0)));
             n1.run(Duration.ofMillis(140));
         }
         n1.require(
-                n1.pollVoteRequest(3, 0).isEmpty(),
+                n1.pollVoteRequest(N3, /* term= */ 0).isEmpty(),
                 Property.LIVENESS,
                 Text.of("raft-tests.must-reset-timer-for-chunks"),
                 Text.of("raft-tests.election-despite-chunks"));
@@ -448,78 +485,90 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.7")
     void aSnapshotKeepsTheEntriesAfterAMatchingEntry(RaftTrial trial) {
-        RaftNodeUnderTest matching = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1);
+        RaftNodeUnderTest matching = nodeWithInstalledSnapshot(trial, logWithTerms(1, 1, 1, 1));
         Text facts = Text.of("raft-tests.entries-after-snapshot-lost");
-        matching.require(matching.appendEntries(3, 3, 6, 1, 4).getSuccess(), Property.DURABILITY, INSTALL, facts);
-        expectLastEntryAcrossRestart(matching, 6, 1);
+        matching.require(
+                matching.receive(peer(N3).inTerm(3).heartbeat().after("6@1").leaderCommit(4))
+                        .getSuccess(),
+                Property.DURABILITY,
+                INSTALL,
+                facts);
+        expectLastEntryAcrossRestart(matching, "6@1");
 
-        RaftNodeUnderTest conflicting = nodeWithInstalledSnapshot(trial, 1, 1, 3, 3);
-        expectLastEntryAcrossRestart(conflicting, 4, 3);
+        RaftNodeUnderTest conflicting = nodeWithInstalledSnapshot(trial, logWithTerms(1, 1, 3, 3));
+        expectLastEntryAcrossRestart(conflicting, "4@3");
         expectAccepted(
                 conflicting,
-                conflicting.appendEntries(2, 50, 4, 3, 5, entry(50, "5@50")),
+                peer(N2).inTerm(50).entries("5@50").after("4@3").leaderCommit(5),
                 Text.of("raft-tests.entry-after-snapshot"));
         expectLastApplied(conflicting, 5);
-        expectLastEntryAcrossRestart(conflicting, 5, 50);
+        expectLastEntryAcrossRestart(conflicting, "5@50");
 
-        RaftNodeUnderTest shorter = nodeWithInstalledSnapshot(trial, 1, 1, 1, 1, 1, 1, 1, 1);
-        expectLastEntryAcrossRestart(shorter, 8, 1);
+        RaftNodeUnderTest shorter = nodeWithInstalledSnapshot(trial, logWithTerms(1, 1, 1, 1, 1, 1, 1, 1));
+        expectLastEntryAcrossRestart(shorter, "8@1");
     }
 
     /**
-     * n1 has six entries of term 1. n3, the leader of term 3, sends it a snapshot of a log whose entries have these
-     * {@code terms}.
+     * n1 has six entries of term 1. n3, the leader of term 3, sends it a snapshot of {@code log}.
      */
-    private static RaftNodeUnderTest nodeWithInstalledSnapshot(RaftTrial trial, long... terms) {
+    private static RaftNodeUnderTest nodeWithInstalledSnapshot(RaftTrial trial, LogEntry[] log) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.fillLog(2, 1, 1, 1, 1, 1, 1);
-        InstallSnapshotReply reply =
-                afterEntry(RaftNodeUnderTest.log(terms), terms.length).sendWhole(n1, 3, 3);
-        Text facts = Text.of("raft-tests.complete-snapshot-not-done", terms.length);
+        n1.fillLog(N2, logWithTerms(1, 1, 1, 1, 1, 1));
+        InstallSnapshotReply reply = n1.receive(
+                peer(N3).inTerm(3).snapshot(afterEntry(log, log.length).whole()));
+        Text facts = Text.of("raft-tests.complete-snapshot-not-done", log.length);
         n1.require(reply.getDone(), Property.LIVENESS, INSTALL, facts);
-        if (terms.length == 4 && terms[3] == 1 && n1.lastApplied() == 0) {
-            n1.appendEntries(3, 3, 4, 1, 4); // n1 has the entries, so it may have ignored the snapshot
+        if (log.length == 4 && log[3].getTerm() == 1 && n1.lastApplied() == 0) {
+            // n1 has the entries, so it may have ignored the snapshot
+            n1.receive(peer(N3).inTerm(3).heartbeat().after("4@1").leaderCommit(4));
         }
-        expectLastApplied(n1, terms.length);
+        expectLastApplied(n1, log.length);
         return n1;
     }
 
-    private static void expectLastEntryAcrossRestart(RaftNodeUnderTest n1, long index, long term) {
-        expectLastEntry(n1, index, term, INSTALL);
+    private static void expectLastEntryAcrossRestart(RaftNodeUnderTest n1, String entry) {
+        expectLastEntry(n1, entry, INSTALL);
         n1.restart();
-        expectLastEntry(n1, index, term, Text.sentences(Text.of("raft-tests.after-restart"), INSTALL));
+        expectLastEntry(n1, entry, Text.sentences(Text.of("raft-tests.after-restart"), INSTALL));
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
     void duplicatedMissingAndForeignChunksDoNotCorruptASnapshot(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        ScriptedSnapshot older = afterEntry(RaftNodeUnderTest.log(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);
-        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 2 * RECORDS_PER_CHUNK), 0);
-        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 0), RECORDS_PER_CHUNK);
-        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 0), RECORDS_PER_CHUNK);
-        expectIncomplete(n1, older.sendChunk(n1, 2, 1, 2 * RECORDS_PER_CHUNK), RECORDS_PER_CHUNK);
+        ScriptedSnapshot older = afterEntry(logWithTerms(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);
+        expectIncomplete(
+                n1, n1.receive(peer(N2).inTerm(1).snapshot(older.chunkAt(2 * RECORDS_PER_CHUNK))), /* nextOffset= */ 0);
+        expectIncomplete(
+                n1, n1.receive(peer(N2).inTerm(1).snapshot(older.chunkAt(0))), /* nextOffset= */ RECORDS_PER_CHUNK);
+        expectIncomplete(
+                n1, n1.receive(peer(N2).inTerm(1).snapshot(older.chunkAt(0))), /* nextOffset= */ RECORDS_PER_CHUNK);
+        expectIncomplete(
+                n1,
+                n1.receive(peer(N2).inTerm(1).snapshot(older.chunkAt(2 * RECORDS_PER_CHUNK))),
+                /* nextOffset= */ RECORDS_PER_CHUNK);
 
         // n1 has already received the older snapshot's record for the entry at index 3. In the newer log, this entry
         // has no command, so the newer snapshot has no such record.
-        LogEntry[] log = RaftNodeUnderTest.log(1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2);
+        LogEntry[] log = logWithTerms(1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2);
         log[2] = entry(1, "");
         ScriptedSnapshot newer = afterEntry(log, 11);
-        InstallSnapshotReply replyToEarlyChunk = newer.sendChunk(n1, 3, 2, RECORDS_PER_CHUNK);
+        InstallSnapshotReply replyToEarlyChunk =
+                n1.receive(peer(N3).inTerm(2).snapshot(newer.chunkAt(RECORDS_PER_CHUNK)));
         expectNotInstalled(n1, replyToEarlyChunk);
         InstallSnapshotReply reply = replyToEarlyChunk;
         for (int chunk = 0; !reply.getDone() && chunk < 10; chunk++) {
-            reply = newer.sendChunk(n1, 3, 2, (int) reply.getNextOffset());
+            reply = n1.receive(peer(N3).inTerm(2).snapshot(newer.chunkAt((int) reply.getNextOffset())));
         }
         n1.require(reply.getDone(), Property.LIVENESS, CHUNKS, Text.of("raft-tests.never-done"));
         expectLastApplied(n1, 11);
 
-        long term = n1.becomeLeader(2);
+        long term = n1.becomeLeader(N2);
         n1.receiveReply(
-                awaitChunk(n1, 0),
+                awaitChunk(n1, /* offset= */ 0),
                 InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
         expectSnapshotsClosed(n1, Text.of("raft-tests.higher-reply-to-chunk"));
-        n1.becomeLeader(2); // it stepped down because of the higher term in the reply
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        n1.becomeLeader(N2); // it stepped down because of the higher term in the reply
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n1.require(
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
                 Property.LIVENESS,
@@ -572,14 +621,15 @@ final class Lab1PaperSnapshotTests {
         return n1;
     }
 
-    private static void expectAccepted(RaftNodeUnderTest n1, AppendEntriesReply reply, Text description) {
+    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request, Text description) {
+        AppendEntriesReply reply = n1.receive(request);
         Text facts = Text.of("raft-tests.rejected-request", reply.getTerm(), description);
         n1.require(reply.getSuccess(), LAST_INCLUDED, facts);
     }
 
-    private static void expectHeartbeatAccepted(RaftNodeUnderTest n1, long term, long prevIndex, long commitIndex) {
-        Text heartbeat = Text.of("raft-tests.heartbeat-after-index", prevIndex);
-        expectAccepted(n1, n1.appendEntries(2, term, prevIndex, term, commitIndex), heartbeat);
+    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries heartbeat) {
+        long index = heartbeat.message().getPrevLogIndex();
+        expectAccepted(n1, heartbeat, Text.of("raft-tests.heartbeat-after-index", index));
     }
 
     private static void expectLastApplied(RaftNodeUnderTest n1, long index) {
@@ -597,7 +647,9 @@ final class Lab1PaperSnapshotTests {
     }
 
     /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, long index, long term, Text rule) {
+    private static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
+        long index = Peer.indexOf(entry);
+        long term = Peer.termOf(entry);
         RequestVoteRequest vote = n1.awaitElection().request();
         long lastIndex = vote.getLastLogIndex();
         long lastTerm = vote.getLastLogTerm();

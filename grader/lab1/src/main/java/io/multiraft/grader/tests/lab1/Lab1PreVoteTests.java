@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Script.Ballot.PRE_VOTE;
-import static io.multiraft.grader.spec.Script.Ballot.VOTE;
+import static io.multiraft.grader.spec.Peer.N1;
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N4;
+import static io.multiraft.grader.spec.Peer.N5;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.spec.Script.Link.HEARTBEATS_ONLY;
 import static io.multiraft.grader.spec.Script.Link.SILENT;
 import static io.multiraft.grader.spec.Script.Reply.GRANT;
@@ -23,95 +27,102 @@ final class Lab1PreVoteTests {
 
     @Graded(step = "1E", points = 2, rules = "1E.3", runs = 4)
     void aPreVoteChangesNothingAtItsReceiver(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
+        trial.runScript(Script.withVoters(N1, N2, N3)
                 .awaitPreVote()
-                .answer(REJECT_WITH_HIGHER_TERM, 2)
-                .waitFor(9)
-                .ask(2, PRE_VOTE, 1, 0)
-                .ask(3, VOTE, 0, 0)
-                .ask(2, PRE_VOTE, -1, 0)
-                .repeat(10, script -> script.waitFor(2).ask(2, PRE_VOTE, 3, 0)));
+                .answer(REJECT_WITH_HIGHER_TERM, N2)
+                .waitHeartbeats(9)
+                .receive(peer(N2).inNextTerm().preVote())
+                .receive(peer(N3).inSameTerm().voteRequest())
+                .receive(peer(N2).inOlderTerm().preVote())
+                .repeat(
+                        10,
+                        script -> script.waitHeartbeats(2)
+                                .receive(peer(N2).termsAhead(3).preVote())));
     }
 
     @Graded(step = "1E", points = 2, rules = "1E.4", runs = 4)
     void aPreVoteIsGrantedOnlyWithoutALeaderAndToAnUpToDateLog(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
-                .follow(2)
-                .ask(3, PRE_VOTE, 1, 0)
-                .waitFor(2)
-                .ask(3, PRE_VOTE, 5, 1)
-                .waitFor(9)
-                .ask(3, PRE_VOTE, 1, -1)
-                .ask(3, PRE_VOTE, 1, 0)
-                .ask(3, VOTE, 1, 0)
-                .follow(1)
-                .waitFor(2)
-                .follow(0)
-                .waitFor(2)
-                .ask(3, PRE_VOTE, 1, 0)
+        trial.runScript(Script.withVoters(N1, N2, N3)
+                .receive(peer(N2).commands(2).committed())
+                .receive(peer(N3).inNextTerm().preVote())
+                .waitHeartbeats(2)
+                .receive(peer(N3).termsAhead(5).preVote().withLongerLog())
+                .waitHeartbeats(9)
+                .receive(peer(N3).inNextTerm().preVote().withShorterLog())
+                .receive(peer(N3).inNextTerm().preVote())
+                .receive(peer(N3).inNextTerm().voteRequest())
+                .receive(peer(N2).commands(1).committed())
+                .waitHeartbeats(2)
+                .receive(peer(N2).heartbeat())
+                .waitHeartbeats(2)
+                .receive(peer(N3).inNextTerm().preVote())
                 .elect()
-                .waitFor(9)
-                .ask(3, PRE_VOTE, 1, 1)
+                .waitHeartbeats(9)
+                .receive(peer(N3).inNextTerm().preVote().withLongerLog())
                 // timers that n1 has set as the leader must not make it forget its successor
-                .repeat(12, script -> script.follow(0).waitFor(2).ask(3, PRE_VOTE, 1, 0)));
+                .repeat(
+                        12,
+                        script -> script.receive(peer(N2).heartbeat())
+                                .waitHeartbeats(2)
+                                .receive(peer(N3).inNextTerm().preVote())));
     }
 
     @Graded(step = "1E", points = 3, rules = "1E.1 1E.2 1E.5", runs = 4)
     void anElectionNeedsThePreVotesOfOneRound(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3, 4, 5)
+        trial.runScript(Script.withVoters(N1, N2, N3, N4, N5)
                 // late votes can elect n1 during its next round, whose pre-votes must then start no election
                 .awaitPreVote()
-                .answer(GRANT, 2, 3)
+                .answer(GRANT, N2, N3)
                 .awaitPreVote()
-                .grantOldest(2)
-                .grantOldest(3)
-                .answer(GRANT, 2, 3)
-                .repeat(4, script -> script.answer(REJECT, 2, 3, 4, 5))
-                .follow(1)
+                .grantOldest(N2)
+                .grantOldest(N3)
+                .answer(GRANT, N2, N3)
+                .repeat(4, script -> script.answer(REJECT, N2, N3, N4, N5))
+                .receive(peer(N2).commands(1).committed())
                 .awaitPreVote()
-                .answer(GRANT, 2)
-                .answer(REJECT, 3, 4)
+                .answer(GRANT, N2)
+                .answer(REJECT, N3, N4)
                 // late pre-votes: from an earlier round, and after a request of the leader
-                .waitFor(18)
+                .waitHeartbeats(18)
                 .awaitPreVote()
-                .grantOldest(5)
-                .answer(GRANT, 3)
+                .grantOldest(N5)
+                .answer(GRANT, N3)
                 .awaitPreVote()
-                .follow(0)
-                .answer(GRANT, 2, 3, 4)
+                .receive(peer(N2).heartbeat())
+                .answer(GRANT, N2, N3, N4)
                 .awaitPreVote()
-                .answer(REJECT_WITH_HIGHER_TERM, 2)
-                .answer(GRANT, 3, 4)
+                .answer(REJECT_WITH_HIGHER_TERM, N2)
+                .answer(GRANT, N3, N4)
                 // a failed election needs new pre-votes, and late ones are no votes
                 .awaitPreVote()
-                .answer(GRANT, 2, 3)
+                .answer(GRANT, N2, N3)
                 .awaitPreVote()
-                .answer(GRANT, 2, 3)
-                .answer(GRANT, 2)
-                .grantOldest(5)
+                .answer(GRANT, N2, N3)
+                .answer(GRANT, N2)
+                .grantOldest(N5)
                 .awaitPreVote()
                 .elect());
     }
 
     @Graded(step = "1E", points = 3, rules = "1E.6 1E.7", runs = 4)
     void aLeaderStepsDownExactlyIfItHearsFromNoMajority(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3, 4, 5)
-                .follow(2)
+        trial.runScript(Script.withVoters(N1, N2, N3, N4, N5)
+                .receive(peer(N2).commands(2).committed())
                 .elect()
-                .connect(SILENT, 2, 3)
-                .waitFor(26)
-                .connect(HEARTBEATS_ONLY, 2, 3)
-                .connect(SILENT, 4, 5)
+                .connect(SILENT, N2, N3)
+                .waitHeartbeats(26)
+                .connect(HEARTBEATS_ONLY, N2, N3)
+                .connect(SILENT, N4, N5)
                 .propose()
-                .waitFor(26)
-                .connect(SILENT, 2)
-                .waitFor(26)
-                .waitFor(9)
-                .ask(2, VOTE, 0, 0)
+                .waitHeartbeats(26)
+                .connect(SILENT, N2)
+                .waitHeartbeats(26)
+                .waitHeartbeats(9)
+                .receive(peer(N2).inSameTerm().voteRequest())
                 .elect()
-                .waitFor(9)
-                .connect(SILENT, 2, 3, 4)
-                .waitFor(26));
+                .waitHeartbeats(9)
+                .connect(SILENT, N2, N3, N4)
+                .waitHeartbeats(26));
     }
 
     @Graded(step = "1E", points = 3, rules = "1E.1 1E.2 1E.3 1E.4 1E.5 1E.6 1E.7", runs = 512, hasRandomRuns = true)
@@ -121,7 +132,7 @@ final class Lab1PreVoteTests {
 
     @Graded(step = "1E", points = 2, rules = "1E.1 1E.4", runs = 4)
     void aServerThatReturnsDoesNotDeposeTheLeader(RaftTrial trial) {
-        OptionalStepsCluster cluster = trial.clusterWithPreVote(3, 3);
+        OptionalStepsCluster cluster = trial.clusterWithPreVote(3, /* voters= */ 3);
         cluster.commit(1).onServers(3);
         int leader = cluster.awaitLeader();
         int other = cluster.nodeAfter(leader);
@@ -149,7 +160,7 @@ final class Lab1PreVoteTests {
 
     @Graded(step = "1E", points = 2, rules = "1E.6", runs = 4)
     void theGroupStaysAvailableInPartialPartitions(RaftTrial trial) {
-        OptionalStepsCluster cluster = trial.clusterWithPreVote(5, 5);
+        OptionalStepsCluster cluster = trial.clusterWithPreVote(5, /* voters= */ 5);
         cluster.commit(1).onServers(5);
         int deaf = cluster.awaitLeader();
         cluster.dropMessagesTo(deaf);

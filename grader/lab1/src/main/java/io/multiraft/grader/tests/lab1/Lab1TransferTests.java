@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Script.Ballot.VOTE_FOR_TRANSFER;
+import static io.multiraft.grader.spec.Peer.N1;
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N6;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.spec.Script.Link.HEARTBEATS_ONLY;
 import static io.multiraft.grader.spec.Script.Link.NORMAL;
 import static io.multiraft.grader.spec.Script.Link.SILENT;
@@ -20,84 +24,84 @@ final class Lab1TransferTests {
 
     @Graded(step = "1F", points = 2, rules = "1F.1", runs = 2)
     void onlyALeaderTransfersAndOnlyToAnotherVoter(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
-                .transfer(2)
-                .follow(1)
-                .transfer(2)
+        trial.runScript(Script.withVoters(N1, N2, N3)
+                .transfer(N2)
+                .receive(peer(N2).commands(1).committed())
+                .transfer(N2)
                 .elect()
-                .transfer(1)
+                .transfer(N1)
                 .propose()
-                .transfer(6)
+                .transfer(N6)
                 .propose()
-                .transfer(3)
-                .waitFor(3));
+                .transfer(N3)
+                .waitHeartbeats(3));
     }
 
     @Graded(step = "1F", points = 3, rules = "1F.2 1F.3 1F.4", runs = 2)
     void theTargetGetsTheWholeLogAndThenTimeoutNow(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
+        trial.runScript(Script.withVoters(N1, N2, N3)
                 .elect()
-                .connect(HEARTBEATS_ONLY, 2)
+                .connect(HEARTBEATS_ONLY, N2)
                 .propose()
                 .propose()
-                .waitFor(2)
-                .transfer(2)
+                .waitHeartbeats(2)
+                .transfer(N2)
                 .propose()
-                .waitFor(2)
+                .waitHeartbeats(2)
                 .propose()
-                .connect(NORMAL, 2)
-                .waitFor(18)
+                .connect(NORMAL, N2)
+                .waitHeartbeats(18)
                 .propose()
-                .waitFor(2)
-                .transfer(3)
-                .waitFor(3)
+                .waitHeartbeats(2)
+                .transfer(N3)
+                .waitHeartbeats(3)
                 .propose());
     }
 
     @Graded(step = "1F", points = 2, rules = "1F.5", runs = 8)
     void aFailedTransferEndsByItself(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
+        trial.runScript(Script.withVoters(N1, N2, N3)
                 .elect()
                 .propose()
-                .connect(SILENT, 2)
-                .transfer(2)
-                .waitFor(18)
+                .connect(SILENT, N2)
+                .transfer(N2)
+                .waitHeartbeats(18)
                 .propose()
-                .connect(NORMAL, 2)
-                .waitFor(3)
-                .transfer(3)
-                .waitFor(18)
+                .connect(NORMAL, N2)
+                .waitHeartbeats(3)
+                .transfer(N3)
+                .waitHeartbeats(18)
                 .propose()
-                .transfer(3)
-                .follow(0)
-                .timeoutNow(false)
-                .answer(GRANT, 2)
+                .transfer(N3)
+                .receive(peer(N2).heartbeat())
+                .receiveTimeoutNow()
+                .answer(GRANT, N2)
                 .propose());
     }
 
     @Graded(step = "1F", points = 2, rules = "1F.6", runs = 2)
     void theTargetStartsAnElectionAtOnce(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
-                .follow(1)
-                .overwrite(3, 1)
-                .timeoutNow(true)
-                .timeoutNow(false)
-                .timeoutNow(true)
+        trial.runScript(Script.withVoters(N1, N2, N3)
+                .receive(peer(N2).commands(1).committed())
+                .receive(peer(N3).commands(1).lackingLast(1))
+                .receiveStaleTimeoutNow()
+                .receiveTimeoutNow()
+                .receiveStaleTimeoutNow()
                 .awaitPreVote()
                 .elect());
     }
 
     @Graded(step = "1F", points = 2, rules = "1F.7", runs = 2)
     void votersGiveUpTheirLeaderForTheTarget(RaftTrial trial) {
-        trial.runScript(Script.withVoters(1, 2, 3)
-                .follow(2)
-                .ask(3, VOTE_FOR_TRANSFER, 1, 0)
-                .follow(1)
-                .ask(3, VOTE_FOR_TRANSFER, 1, -1)
+        trial.runScript(Script.withVoters(N1, N2, N3)
+                .receive(peer(N2).commands(2).committed())
+                .receive(peer(N3).inNextTerm().voteRequestForTransfer())
+                .receive(peer(N2).commands(1).committed())
+                .receive(peer(N3).inNextTerm().voteRequestForTransfer().withShorterLog())
                 .elect()
                 .propose()
-                .transfer(3)
-                .ask(3, VOTE_FOR_TRANSFER, 1, 0));
+                .transfer(N3)
+                .receive(peer(N3).inNextTerm().voteRequestForTransfer()));
     }
 
     @Graded(step = "1F", points = 3, rules = "1F.1 1F.2 1F.3 1F.4 1F.5 1F.6 1F.7", runs = 512, hasRandomRuns = true)
@@ -107,7 +111,7 @@ final class Lab1TransferTests {
 
     @Graded(step = "1F", points = 3, rules = "1F.3 1F.6 1F.7", runs = 4)
     void leadershipMovesWithoutAnElectionTimeout(RaftTrial trial) {
-        OptionalStepsCluster cluster = trial.clusterWithPreVote(5, 5);
+        OptionalStepsCluster cluster = trial.clusterWithPreVote(5, /* voters= */ 5);
         cluster.commit(1).onServers(5);
         int leader = cluster.awaitLeader();
         cluster.keepProposing(Duration.ofMillis(5));

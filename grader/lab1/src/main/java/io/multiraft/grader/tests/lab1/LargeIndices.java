@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 
 import io.multiraft.grader.campaign.RaftDimensions;
@@ -40,20 +43,30 @@ final class LargeIndices {
         n1.setEntriesPerCompaction(1);
         n1.restart();
         long first = term;
-        expect(ScriptedSnapshot.at(start, first).sendWhole(n1, 2, first).getDone(), start);
+        expect(
+                n1.receive(peer(N2).inTerm(first)
+                                .snapshot(ScriptedSnapshot.at(start, first).whole()))
+                        .getDone(),
+                start);
         append(start, first, 6);
         restartAndExpectLastEntry(start + 6, first);
         long second = term;
         append(start + 1, first, 3);
         restartAndExpectLastEntry(start + 4, second);
         for (long index = start + 1; index <= start + 4; index++) {
-            expect(n1.appendEntries(2, term, start + 4, second, index).getSuccess(), start + 4);
+            expect(
+                    n1.receive(peer(N2).inTerm(term)
+                                    .heartbeat()
+                                    .after(start + 4, second)
+                                    .leaderCommit(index))
+                            .getSuccess(),
+                    start + 4);
             n1.run(Duration.ofMillis(100));
             expect(n1.lastApplied() == index, index);
             restartAndExpectLastEntry(start + 4, second);
         }
-        n1.becomeLeader(3);
-        ScriptedFollower n3 = new ScriptedFollower(n1, 3);
+        n1.becomeLeader(N3);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.enableConflictHints();
         n3.startAfterSnapshot(start, first);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
@@ -64,7 +77,13 @@ final class LargeIndices {
         LogEntry[] entries = LongStream.rangeClosed(prevIndex + 1, prevIndex + count)
                 .mapToObj(index -> entry(term, index + "@" + term))
                 .toArray(LogEntry[]::new);
-        expect(n1.appendEntries(2, term, prevIndex, prevTerm, start, entries).getSuccess(), prevIndex);
+        expect(
+                n1.receive(peer(N2).inTerm(term)
+                                .entries(entries)
+                                .after(prevIndex, prevTerm)
+                                .leaderCommit(start))
+                        .getSuccess(),
+                prevIndex);
     }
 
     private void restartAndExpectLastEntry(long index, long entryTerm) {

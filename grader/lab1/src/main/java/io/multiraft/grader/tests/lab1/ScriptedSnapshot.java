@@ -4,8 +4,6 @@ package io.multiraft.grader.tests.lab1;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.StateHash;
-import io.multiraft.grader.tests.RaftNodeUnderTest;
-import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.SnapshotRecord;
@@ -51,21 +49,19 @@ record ScriptedSnapshot(long lastIncludedIndex, long lastIncludedTerm, List<Snap
         return new ScriptedSnapshot(index, term, List.of(RaftHarness.inventedState(index)));
     }
 
-    /** {@code n<leader>} sends n1 the chunk that starts at record {@code offset}; returns the reply. */
-    InstallSnapshotReply sendChunk(RaftNodeUnderTest n1, int leader, long term, int offset) {
-        return n1.installSnapshot(leader, chunk(leader, term, offset, RECORDS_PER_CHUNK));
+    /** The chunk that starts at record {@code offset}. */
+    InstallSnapshotRequest chunkAt(int offset) {
+        return chunk(offset, RECORDS_PER_CHUNK);
     }
 
-    /** {@code n<leader>} sends n1 the whole snapshot in one chunk; returns the reply. */
-    InstallSnapshotReply sendWhole(RaftNodeUnderTest n1, int leader, long term) {
-        return n1.installSnapshot(leader, chunk(leader, term, 0, records.size()));
+    /** The whole snapshot in one chunk. */
+    InstallSnapshotRequest whole() {
+        return chunk(0, records.size());
     }
 
-    private InstallSnapshotRequest chunk(int leader, long term, int offset, int length) {
+    private InstallSnapshotRequest chunk(int offset, int length) {
         int end = Math.min(offset + length, records.size());
         return InstallSnapshotRequest.newBuilder()
-                .setTerm(term)
-                .setLeader("n" + leader)
                 .setLastIncludedIndex(lastIncludedIndex)
                 .setLastIncludedTerm(lastIncludedTerm)
                 .setOffset(offset)

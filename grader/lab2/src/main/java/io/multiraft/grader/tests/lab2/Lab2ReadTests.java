@@ -6,6 +6,11 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N4;
+import static io.multiraft.grader.spec.Peer.N5;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
 import static io.multiraft.grader.tests.lab2.Requests.describe;
@@ -59,7 +64,7 @@ final class Lab2ReadTests {
                 accepted.isPresent(),
                 Text.of("kv-tests.rule-accept-commands"),
                 Text.of("kv-tests.command-not-accepted"));
-        replyToAppendEntries(n1, 2, 5);
+        replyToAppendEntries(n1, N2, N5);
         long index = accepted.get().index();
         n1.require(
                 n1.lastApplied() >= index,
@@ -116,13 +121,13 @@ final class Lab2ReadTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         long committed = becomeEstablishedLeader(n1);
         PendingResult<ReadIndex> read = startRead(n1);
-        Incoming<AppendEntriesRequest> toN2 = awaitLeadershipCheck(n1, 2);
+        Incoming<AppendEntriesRequest> toN2 = awaitLeadershipCheck(n1, N2);
         for (int copy = 0; copy < 3; copy++) {
             n1.receiveSuccess(toN2);
         }
-        replyToAppendEntries(n1, 2, 2);
+        replyToAppendEntries(n1, N2, N2);
         n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-majority"));
-        replyToAppendEntries(n1, 2, 3);
+        replyToAppendEntries(n1, N2, N3);
         n1.require(
                 isReady(read), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.no-read-index-with-majority", read.text()));
         n1.require(
@@ -131,7 +136,7 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.rule-read-index-covers-commits"),
                 Text.of("kv-tests.read-index-too-low", index(read), committed));
         startRead(n1);
-        replyToAppendEntries(n1, 2, 5);
+        replyToAppendEntries(n1, N2, N5);
         expectAtMostOneNoOpPerTerm(n1);
         checkSingleServerConfirmsItself(trial);
     }
@@ -163,7 +168,7 @@ final class Lab2ReadTests {
         n1.run(Duration.ofMillis(20));
         n1.require(
                 !isReady(thirdRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-from-old-replies"));
-        replyToAppendEntries(n1, 2, 5);
+        replyToAppendEntries(n1, N2, N5);
         n1.require(
                 isReady(secondRead) && isReady(thirdRead),
                 LIVENESS,
@@ -189,7 +194,8 @@ final class Lab2ReadTests {
             n1.run(Duration.ofMillis(2));
         }
         // a heartbeat from n5, the leader of the next term, deposes n1
-        n1.appendEntries(5, oldTerm + 1, index, oldTerm, index);
+        n1.receive(
+                peer(N5).inTerm(oldTerm + 1).heartbeat().after(index, oldTerm).leaderCommit(index));
         becomeEstablishedLeader(n1);
         long term = n1.leaderTerm();
         PendingResult<ReadIndex> read = startRead(n1);
@@ -209,7 +215,9 @@ final class Lab2ReadTests {
     void aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         // n2 has committed both entries, but n1 only knows that the first one is committed
-        n1.appendEntries(2, 1, 0, 0, 1, entry(1, "known"), entry(1, "not known"));
+        n1.receive(peer(N2).inTerm(1)
+                .entries(entry(1, "known"), entry(1, "not known"))
+                .leaderCommit(1));
         n1.becomeLeader();
         PendingResult<ReadIndex> read = n1.readIndex();
         for (int i = 0; i < 10; i++) {
@@ -227,7 +235,7 @@ final class Lab2ReadTests {
                     Text.of("kv-tests.read-index-before-own-commit", index(read)));
         }
         n1.discardRequests();
-        replyToAppendEntries(n1, 2, 5);
+        replyToAppendEntries(n1, N2, N5);
         n1.require(
                 isReady(read),
                 LIVENESS,
@@ -244,14 +252,14 @@ final class Lab2ReadTests {
                 Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
                 Text.of("kv-tests.read-index-not-applied", index(read), n1.lastApplied()));
         startRead(n1);
-        replyToAppendEntries(n1, 2, 5);
+        replyToAppendEntries(n1, N2, N5);
         expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.4", runs = 2)
     void aServerThatIsNotTheLeaderRejectsReads(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        n1.appendEntries(3, 1, 0, 0, 0); // a heartbeat from n3, the leader of term 1
+        n1.receive(peer(N3).inTerm(1).heartbeat());
         PendingResult<ReadIndex> atFollower = n1.readIndex();
         n1.run(Duration.ofMillis(20));
         n1.require(
@@ -262,7 +270,7 @@ final class Lab2ReadTests {
         long term = n1.becomeLeader();
         PendingResult<ReadIndex> waiting = n1.readIndex();
         n1.run(Duration.ofMillis(20));
-        n1.appendEntries(4, term + 1, 0, 0, 0);
+        n1.receive(peer(N4).inTerm(term + 1).heartbeat());
         n1.run(Duration.ofMillis(20));
         n1.require(
                 waiting.result().orElse(null) instanceof ReadIndex.NotLeader,
