@@ -14,6 +14,7 @@ final class SnapshotReceiver {
     /** Holds the records of a partial snapshot. */
     static final String KEYSPACE = "incoming";
 
+    /** Creates a receiver that keeps the chunks in the given storage. */
     SnapshotReceiver(Storage storage) {
         // TODO 1D
     }

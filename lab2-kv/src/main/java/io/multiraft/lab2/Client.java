@@ -29,6 +29,7 @@ final class Client implements KvClient {
         }
     }
 
+    /** Keeps the context and chooses the id of this client. */
     @Override
     public void start(NodeContext nodeContext, Services services) {
         // TODO 2B

@@ -97,6 +97,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         throw new TodoException("2A", "propose the entry to Raft; if accepted, add a pending request");
     }
 
+    /** Executes a read without a log entry, once the log is applied up to its read index. */
     @Override
     public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
         // TODO 2D

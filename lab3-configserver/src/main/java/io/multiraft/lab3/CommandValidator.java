@@ -15,16 +15,19 @@ import java.util.Optional;
 final class CommandValidator {
     private CommandValidator() {}
 
+    /** The reason why this Join must be refused; empty if it is valid. */
     static Optional<String> checkJoin(Config config, Join join) {
         // TODO 3B
         return Optional.empty();
     }
 
+    /** The reason why this Leave must be refused; empty if it is valid. */
     static Optional<String> checkLeave(Config config, Leave leave) {
         // TODO 3B
         return Optional.empty();
     }
 
+    /** The reason why this Move must be refused; empty if it is valid. */
     static Optional<String> checkMove(Config config, Move move) {
         // TODO 3B
         return Optional.empty();

@@ -50,6 +50,7 @@ final class ConfigApplication implements Application<ConfigCommand> {
         throw new TodoException("3B", "execute the query and return the reply");
     }
 
+    /** Reloads what this object caches, after a start or a snapshot. */
     @Override
     public void stateReplaced(StateReader state) {
         // TODO 3C

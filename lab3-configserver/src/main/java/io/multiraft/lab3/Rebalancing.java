@@ -6,13 +6,7 @@ import io.multiraft.node.TodoException;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Distributes the buckets evenly and moves as few of them as possible.
- *
- * <p>With n buckets and g groups, each group's quota is ⌊n/g⌋ buckets, and n mod g groups get one bucket more. The
- * groups that already own the most buckets get the higher quota. A group only gives away the buckets that exceed its
- * quota.
- */
+/** Distributes the buckets evenly and moves as few of them as possible. */
 final class Rebalancing implements Rebalancer {
 
     @Override

@@ -7,6 +7,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.text.Language;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class SkeletonCommand extends Subcommand {
                 lastFinishedStep == null ? "" : LabStep.named(lastFinishedStep).name();
         SkeletonFolder target = new SkeletonFolder(folder);
         List<Skeleton> skeletons = Skeleton.labs(LabHome.path()).stream()
-                .map(lab -> Skeleton.upTo(lastStep, LabHome.path(), lab))
+                .map(lab -> Skeleton.upTo(lastStep, LabHome.path(), lab).in(Language.current()))
                 .toList();
         if (skeletons.isEmpty()) {
             throw new IllegalArgumentException(

@@ -3,10 +3,8 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.mutants.EnglishPhrases;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TextReport;
@@ -36,11 +34,7 @@ class ChineseTest {
     }
 
     private void write(Skeleton skeleton, Language language) {
-        new SkeletonFolder(folder)
-                .write(new Skeleton(
-                        skeleton.module(),
-                        Maps.transformEntries(
-                                skeleton.files(), (name, text) -> TodoTexts.translate(name, text, language))));
+        new SkeletonFolder(folder).write(skeleton.in(language));
     }
 
     private void edit(String old, String replacement) {

@@ -26,6 +26,7 @@ final class SnapshotReceiver {
     private long nextOffset;
 
     // endregion
+    /** Creates a receiver that keeps the chunks in the given storage. */
     SnapshotReceiver(Storage storage) {
         // region 1D |
         this.storage = storage;

@@ -74,6 +74,7 @@ final class Client implements KvClient {
         }
     }
 
+    /** Keeps the context and chooses the id of this client. */
     @Override
     public void start(NodeContext nodeContext, Services services) {
         // region 2B |

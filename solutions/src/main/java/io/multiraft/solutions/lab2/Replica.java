@@ -126,6 +126,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         // endregion
     }
 
+    /** Executes a read without a log entry, once the log is applied up to its read index. */
     @Override
     public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
         // region 2D | submit(request, onOutcome);

@@ -20,6 +20,7 @@ import java.util.Set;
 final class CommandValidator {
     private CommandValidator() {}
 
+    /** The reason why this Join must be refused; empty if it is valid. */
     static Optional<String> checkJoin(Config config, Join join) {
         // region 3B | return Optional.empty();
         if (join.getGroupsCount() == 0) {
@@ -35,6 +36,7 @@ final class CommandValidator {
         // endregion
     }
 
+    /** The reason why this Leave must be refused; empty if it is valid. */
     static Optional<String> checkLeave(Config config, Leave leave) {
         // region 3B | return Optional.empty();
         if (leave.getGidsCount() == 0) {
@@ -53,6 +55,7 @@ final class CommandValidator {
         // endregion
     }
 
+    /** The reason why this Move must be refused; empty if it is valid. */
     static Optional<String> checkMove(Config config, Move move) {
         // region 3B | return Optional.empty();
         int nBuckets = config.buckets().size();

@@ -68,6 +68,7 @@ final class ConfigApplication implements Application<ConfigCommand> {
         // endregion
     }
 
+    /** Reloads what this object caches, after a start or a snapshot. */
     @Override
     public void stateReplaced(StateReader state) {
         // region 3C |

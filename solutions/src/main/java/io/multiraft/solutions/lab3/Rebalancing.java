@@ -14,13 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Distributes the buckets evenly and moves as few of them as possible.
- *
- * <p>With n buckets and g groups, each group's quota is ⌊n/g⌋ buckets, and n mod g groups get one bucket more. The
- * groups that already own the most buckets get the higher quota. A group only gives away the buckets that exceed its
- * quota.
- */
+/** Distributes the buckets evenly and moves as few of them as possible. */
 final class Rebalancing implements Rebalancer {
 
     @Override
@@ -43,7 +37,10 @@ final class Rebalancing implements Rebalancer {
     }
 
     // region 3A
-    /** The number of buckets that each group will own, by gid. */
+    /**
+     * The number of buckets that each group will own, by gid. With n buckets and g groups, it is ⌊n/g⌋, and one more
+     * for the n mod g groups that already own the most.
+     */
     private static SortedMap<Long, Integer> quotas(List<Long> buckets, Set<Long> gids) {
         Map<Long, Integer> owned = new HashMap<>();
         gids.forEach(gid -> owned.put(gid, 0));

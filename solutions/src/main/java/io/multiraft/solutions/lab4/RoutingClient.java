@@ -92,6 +92,7 @@ final class RoutingClient implements KvClient {
         this.options = options;
     }
 
+    /** Keeps the context, chooses the id of this client and starts the config client. */
     @Override
     public void start(NodeContext nodeContext, Services services) {
         // region 4A |

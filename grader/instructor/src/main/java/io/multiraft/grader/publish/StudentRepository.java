@@ -8,7 +8,6 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
@@ -79,7 +78,7 @@ public final class StudentRepository {
      *
      * @param home root of the instructor's repository, which must contain the reference
      * @param labs names of the labs that students do
-     * @param language language of the READMEs and of the to-do texts in the skeletons; the handouts come in all
+     * @param language language of the READMEs and of the skeletons; the handouts come in all
      */
     public StudentRepository(Path home, List<String> labs, Language language) {
         this.home = home;
@@ -123,7 +122,7 @@ public final class StudentRepository {
             String module = skeleton.module() + "/";
             copy(module + "pom.xml", text -> StudentPom.withGeneratedClasses(text, jarsUpTo(lab)));
             GivenFiles.sources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
-            skeleton.files().forEach((name, text) -> add(module + name, TodoTexts.translate(name, text, language)));
+            skeleton.in(language).files().forEach((name, text) -> add(module + name, text));
         }
         copy(
                 "pom.xml",

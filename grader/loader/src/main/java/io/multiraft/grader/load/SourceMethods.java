@@ -38,7 +38,7 @@ public final class SourceMethods {
     private static final Pattern TODO_EXCEPTION = Pattern.compile(
             "new\\s+TodoException\\(\\s*\"(\\d[A-Z])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
     private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
-    private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO (\\d[A-Z])\\b");
+    private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO (\\d[A-Z])\\b(.*)");
 
     /** These limits are far above what honest code needs. They bound the time and memory for any file. */
     private static final int MAX_MARKERS = 100;
@@ -121,7 +121,8 @@ public final class SourceMethods {
             unwritten.add(unwrittenMethod(found, instruction));
         }
         for (MatchResult found : markers(TODO_COMMENT)) {
-            unwritten.add(unwrittenMethod(found, summaryAbove(found)));
+            String words = found.group(2).strip(); // only a translated skeleton has some
+            unwritten.add(unwrittenMethod(found, TodoTexts.find(words).isPresent() ? words : summaryAbove(found)));
         }
         unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
         return unwritten;
@@ -180,7 +181,7 @@ public final class SourceMethods {
                 .strip();
         return Ascii.truncate(comment, MAX_LINE_LENGTH, "")
                 .replaceAll("\\{@\\w+ #?([^}]*)}", "$1")
-                .replaceAll("(?s)(\\.( |$)| @param).*", "");
+                .replaceAll("(?s)(\\.( |$)|。| @param).*", "");
     }
 
     /**

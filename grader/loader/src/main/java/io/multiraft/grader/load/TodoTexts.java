@@ -30,8 +30,7 @@ public final class TodoTexts {
     public static String translate(String fileName, String source, Language language) {
         List<String> lines = new ArrayList<>(List.of(source.split("\n", -1)));
         for (UnwrittenMethod method : new SourceMethods(Path.of(fileName), source).unwrittenMethods()) {
-            Text instruction = method.instruction().isEmpty() ? Text.of("load.write-this") : of(method.instruction());
-            String words = Matcher.quoteReplacement(instruction.in(language));
+            String words = Matcher.quoteReplacement(of(method.instruction()).in(language));
             String line = EXCEPTION.matcher(lines.get(method.line() - 1)).replaceFirst("$1" + words);
             lines.set(
                     method.line() - 1,
@@ -53,7 +52,8 @@ public final class TodoTexts {
                 .orElse(Text.verbatim(message));
     }
 
-    private static Optional<Text> find(String instruction) {
+    /** The text with these words in some language. */
+    static Optional<Text> find(String instruction) {
         return Catalogue.area("todo").keySet().stream()
                 .filter(key -> Stream.of(Language.values())
                         .anyMatch(language -> Catalogue.pattern(key, language).equals(instruction)))

@@ -5,6 +5,8 @@ import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.load.TodoTexts;
+import io.multiraft.grader.text.Language;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -58,6 +60,24 @@ public record Skeleton(String module, Map<String, String> files) {
             files.put("src/main/java/" + packageName.replace('.', '/') + "/" + name, text);
         }
         return new Skeleton(moduleOf(home, lab), files);
+    }
+
+    /** This skeleton with its comments and to-do texts in {@code language}. Those of finished steps stay English. */
+    public Skeleton in(Language language) {
+        Map<String, String> comments = SourceComments.translations(language);
+        Map<String, String> translated = new TreeMap<>();
+        files.forEach((name, text) ->
+                translated.put(name, SourceComments.translate(TodoTexts.translate(name, text, language), comments)));
+        return new Skeleton(module, translated);
+    }
+
+    /** The lines of a file of the skeleton without comments and to-do texts. They are the same in all languages. */
+    public static List<String> codeOf(String source) {
+        return source.lines()
+                .map(String::strip)
+                .filter(line -> !line.startsWith("//") && !line.startsWith("/**") && !line.startsWith("*"))
+                .map(line -> line.startsWith("throw new TodoException(") ? line.split(",", 2)[0] : line)
+                .toList();
     }
 
     /**

@@ -4,11 +4,10 @@ package io.multiraft.grader.classroom.submission;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
-import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.sim.UntrustedText;
-import io.multiraft.grader.text.Language;
+import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +23,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds the package of a lab among the source files of a submission, and decides between several copies of it. */
 final class PackageFinder {
@@ -149,10 +147,7 @@ final class PackageFinder {
         Map<String, String> skeleton = texts(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))));
         return texts.entrySet().stream()
                 .allMatch(file -> skeleton.containsKey(file.getKey())
-                        && Stream.of(Language.values())
-                                .map(language ->
-                                        TodoTexts.translate(file.getKey(), skeleton.get(file.getKey()), language))
-                                .anyMatch(file.getValue()::equals));
+                        && Skeleton.codeOf(skeleton.get(file.getKey())).equals(Skeleton.codeOf(file.getValue())));
     }
 
     /**
