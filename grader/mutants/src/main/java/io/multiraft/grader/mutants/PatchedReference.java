@@ -51,7 +51,8 @@ public final class PatchedReference {
      * @param lab lab of the patch; the patch may change code of this lab and of earlier ones
      * @param folder empty folder for the patched sources
      */
-    synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder) throws BadPatchException {
+    public synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder)
+            throws BadPatchException {
         Map<Path, String> changed = changedFiles(patch, lab);
         Map<String, String> givenCode = givenCode(changed);
         List<CompiledPackage> classes = new ArrayList<>();
