@@ -80,6 +80,9 @@ class CourseTest {
     @Test
     @Order(3)
     void allLinksInTheDocumentationForStudentsHaveATarget() throws IOException {
+        assertThat(Files.readString(labs().resolve("docs/lab1-raft.md"))).contains("](images/handouts/1a.svg)");
+        assertThat(Files.readString(labs().resolve("docs/zh/lab4-shardkv.md")))
+                .contains("](../images/handouts/4d_zh.svg)");
         try (Stream<Path> files = Files.walk(labs())) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {

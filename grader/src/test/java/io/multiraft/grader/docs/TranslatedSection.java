@@ -26,7 +26,7 @@ record TranslatedSection(Section english, Section chinese) {
     /** A comment of a shell or a settings file. Such comments may be translated. */
     private static final Pattern COMMENT = Pattern.compile("(?m)(?<=^| )# .*$");
 
-    private static final Pattern RULE_NUMBER = Pattern.compile("(?m)^\\d+(?=\\. )");
+    private static final Pattern RULE_NUMBER = Pattern.compile("(?m)^\\d+(?=\\. )|<sub>.*?</sub>|^\\| \\d[A-Z]\\.\\d+");
     private static final Pattern STUDENT_MARK = Pattern.compile("<!-- (not for students|end) -->");
 
     /** A hash of what a translator must read. It ignores line breaks, and the code that is copied. */
@@ -53,7 +53,7 @@ record TranslatedSection(Section english, Section chinese) {
         return chinese.text().contains(OUTDATED);
     }
 
-    /** Whether both have the same numbered items, which in a handout are the rules. */
+    /** Whether both have the same numbered items, and the same labels of rules. */
     boolean hasSameNumbers() {
         return inProse(RULE_NUMBER, english).equals(inProse(RULE_NUMBER, chinese));
     }

@@ -53,6 +53,9 @@ public final class StudentRepository {
             "docs/cluster-page.md",
             "docs/live.md");
 
+    /** Students get those pictures of this folder that their handouts show. */
+    private static final String HANDOUT_PICTURES = "docs/images/handouts/";
+
     /** Only for students who do lab 4: the walk-through needs the complete system. */
     private static final String WALKTHROUGH = "docs/walkthrough.md";
 
@@ -219,6 +222,9 @@ public final class StudentRepository {
         for (String page :
                 files.keySet().stream().filter(name -> name.endsWith(".md")).toList()) {
             String text = new String(files.get(page), StandardCharsets.UTF_8);
+            StudentText.linkedFiles(page, text)
+                    .filter(file -> file.startsWith(HANDOUT_PICTURES) && file.endsWith(".svg"))
+                    .forEach(picture -> copy(picture, svg -> svg));
             add(page, StudentText.withoutDeadLinks(page, text, this::exists));
         }
     }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Adapts a page of the documentation or a {@code pom.xml} for students. The lines from {@code <!-- not for students
@@ -34,6 +35,15 @@ final class StudentText {
             boolean dead = !link.group(2).contains("://") && !exists.test(target(page, link.group(2)));
             return Matcher.quoteReplacement(dead ? link.group(1) : link.group());
         });
+    }
+
+    /** The paths in the repository of the files and pictures to which {@code text} links. */
+    static Stream<String> linkedFiles(String page, String text) {
+        return LINK.matcher(text)
+                .results()
+                .map(link -> link.group(2))
+                .filter(link -> !link.contains("://"))
+                .map(link -> target(page, link));
     }
 
     private static String target(String page, String link) {

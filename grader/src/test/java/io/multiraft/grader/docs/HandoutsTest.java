@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
+class HandoutsTest {
+    private static final Pattern FOLDED = Pattern.compile("(?s)</summary>.*?</details>");
+    private static final Pattern LABEL = Pattern.compile("<sub>(.*?)</sub>");
+    private static final Pattern LIMIT = Pattern.compile("(?m)^\\| (\\d[A-Z]\\.[^|]*) \\|.*\n");
+    private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
+    private static final Pattern GRADED = Pattern.compile("\\./lab grade (\\w+)");
+
+    static Stream<Arguments> steps() {
+        return LabStep.ALL.stream()
+                .flatMap(step -> Stream.of(Language.values())
+                        .map(language -> Arguments.of(Named.of(step.name(), step), language)));
+    }
+
+    /** Reports and hints link to the step, and name the rule. */
+    @ParameterizedTest
+    @MethodSource("steps")
+    void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) throws IOException {
+        String visible = FOLDED.matcher(textOf(step, language)).replaceAll("");
+        List<String> labels = all(LABEL, visible);
+        Stream<String> limits = all(LIMIT, visible).stream().flatMap(Splitter.on(", ")::splitToStream);
+        assertThat(labels).doesNotHaveDuplicates();
+        assertThat(Stream.concat(labels.stream(), limits))
+                .hasSameElementsAs(step.rules().keySet());
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void aStepOpensWithItsPictureAndEndsWithQuestions(LabStep step, Language language) throws IOException {
+        String text = textOf(step, language);
+        assertThat(all(QUESTION, text.substring(text.lastIndexOf("</sub>")))).hasSizeBetween(2, 3);
+        if (!step.optional()) {
+            assertThat(text.substring(0, text.indexOf("<sub>")))
+                    .contains("images/handouts/" + step.name().toLowerCase(Locale.ROOT) + language.suffix() + ".svg");
+        }
+    }
+
+    @Test
+    void theChecksOfARecipeAreTestsOfItsStep() throws IOException {
+        TestCatalogue catalogue = new TestCatalogue();
+        for (LabStep step : LabStep.ALL) {
+            List<String> targets = all(GRADED, textOf(step, Language.ENGLISH));
+            assertThat(all(GRADED, textOf(step, Language.CHINESE))).isEqualTo(targets);
+            for (String target : targets) {
+                if (!target.matches("lab\\d|\\d[A-Z]")) {
+                    assertThat(catalogue.select(List.of(target)))
+                            .extracting(TestCase::step)
+                            .as(target)
+                            .containsOnly(step.name());
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "warm-up, 300",
+        "lab1-raft, 4100",
+        "lab1-optional, 1200",
+        "lab2-kv, 3100",
+        "lab3-configserver, 2000",
+        "lab4-shardkv, 4100"
+    })
+    void theMainTextIsShort(String page, int maxWords) throws IOException {
+        String visible = FOLDED.matcher(Files.readString(GraderSources.HOME.resolve("docs/" + page + ".md")))
+                .replaceAll("");
+        assertThat(LIMIT.matcher(visible).replaceAll("").split("\\s+", -1).length)
+                .isLessThanOrEqualTo(maxWords);
+    }
+
+    /** The section to which the grader links, with its subsections. */
+    private static String textOf(LabStep step, Language language) throws IOException {
+        String[] link = Text.page(step.handout()).in(language).split("#", 2);
+        String text = Section.allOf(Files.readString(GraderSources.HOME.resolve(link[0]))).stream()
+                .dropWhile(section -> !section.anchor().equals(link[1]))
+                .takeWhile(section ->
+                        section.anchor().equals(link[1]) || section.text().startsWith("###"))
+                .map(Section::text)
+                .collect(Collectors.joining());
+        assertThat(text).as(step.handout()).startsWith("## " + step.name() + " ");
+        return text;
+    }
+
+    private static List<String> all(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(found -> found.group(1)).toList();
+    }
+}
