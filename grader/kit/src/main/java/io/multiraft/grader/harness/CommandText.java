@@ -47,9 +47,31 @@ public final class CommandText {
             return of(command, language);
         }
         return parse(LoggedCommand.parser(), command)
+                .filter(logged -> !((LoggedCommand) logged).getCommand().isEmpty())
                 .map(logged -> describe((LoggedCommand) logged, format, language))
                 .or(() -> parse(format, command).map(message -> FieldText.of(message, language)))
                 .orElseGet(() -> of(command, language));
+    }
+
+    /** Describes a command of the service {@code serviceName} in a message. */
+    public static Text describe(ByteString command, String serviceName) {
+        return Text.verbatim(of(command, serviceName, Language.ENGLISH));
+    }
+
+    /** The same for a command that no replicated service has wrapped. */
+    public static Text ofApplication(ByteString command, String serviceName) {
+        return command.isEmpty()
+                ? Text.verbatim(of(command))
+                : parse(FORMATS.get(serviceName), command)
+                        .map(message -> Text.verbatim(summary(message)))
+                        .orElseGet(() -> FieldText.describe(command));
+    }
+
+    /** The version identifies a configuration, whose encoding is long and hard to read. */
+    private static String summary(Message message) {
+        return message instanceof GroupCommand group && group.hasConfig()
+                ? "config={version=" + group.getConfig().getVersion() + "}"
+                : FieldText.of(message);
     }
 
     private static String describe(LoggedCommand logged, Parser<? extends Message> format, Language language) {
@@ -69,7 +91,10 @@ public final class CommandText {
     private static Optional<Message> parse(Parser<? extends Message> parser, ByteString bytes) {
         try {
             Message message = parser.parseFrom(bytes);
-            return message.getUnknownFields().asMap().isEmpty() ? Optional.of(message) : Optional.empty();
+            return message.getUnknownFields().asMap().isEmpty()
+                            && message.toByteString().equals(bytes)
+                    ? Optional.of(message)
+                    : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -3,12 +3,15 @@ package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.multiraft.config.rpc.Query;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.storage.Keys;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +46,16 @@ public final class FieldText {
 
     /** Like {@link #of(Message)}; the remarks on long values are in {@code language}. */
     public static String of(Message message, Language language) {
+        return of(message, language, MAX_SHOWN);
+    }
+
+    private static String of(Message message, Language language, int maxShown) {
         StringJoiner text = new StringJoiner(" ");
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isRepeated()
                     ? message.getRepeatedFieldCount(field) > 0
                     : message.hasField(field) || isZeroMeaningful(field)) {
-                text.add(field.getName() + "=" + describeValue(message.getField(field), language));
+                text.add(field.getName() + "=" + describeValue(message.getField(field), language, maxShown));
             }
         }
         return text.toString();
@@ -69,8 +76,14 @@ public final class FieldText {
      * and the printable strings that they contain.
      */
     public static Text describe(ByteString bytes) {
-        ByteString shown = bytes.size() > MAX_SHOWN ? bytes.substring(0, MAX_SHOWN) : bytes;
-        if (!isPrintable(shown)) {
+        return describe(bytes, MAX_SHOWN);
+    }
+
+    private static Text describe(ByteString bytes, int maxShown) {
+        ByteString shown = bytes.size() > maxShown ? bytes.substring(0, maxShown) : bytes;
+        if (!isPrintable(shown) && maxShown > MAX_SHOWN && bytes.size() <= maxShown) {
+            return Text.verbatim(escaped(bytes));
+        } else if (!isPrintable(shown)) {
             List<String> texts = textsIn(bytes);
             return texts.isEmpty()
                     ? Text.of("sim.bytes", bytes.size())
@@ -120,6 +133,32 @@ public final class FieldText {
         return key.isEmpty() ? "\"\"" : text.toString();
     }
 
+    /** Like {@link #of(Message)}, but abbreviates only values with hundreds of bytes or elements. */
+    public static Text whole(Message message) {
+        return Text.verbatim(of(message, Language.ENGLISH, MAX_CHARACTERS));
+    }
+
+    /** The same for an encoded message. If it is not valid, its bytes are described. */
+    public static Text whole(ByteString encoded, Parser<? extends Message> parser) {
+        try {
+            return whole(parser.parseFrom(encoded));
+        } catch (InvalidProtocolBufferException e) {
+            return describe(encoded, MAX_CHARACTERS);
+        }
+    }
+
+    /** All bytes in quotes, with a hexadecimal escape for each one that is not printable. */
+    public static String escaped(ByteString bytes) {
+        StringBuilder text = new StringBuilder();
+        for (byte each : bytes.toByteArray()) {
+            text.append(
+                    isPrintable(each)
+                            ? String.valueOf((char) each)
+                            : "\\x" + HexFormat.of().toHexDigits(each));
+        }
+        return "\"" + text + "\"";
+    }
+
     /** Whether {@code bytes} are printable ASCII. */
     public static boolean isPrintable(ByteString bytes) {
         for (int i = 0; i < bytes.size(); i++) {
@@ -155,7 +194,7 @@ public final class FieldText {
             if (!isEmpty) {
                 fields.put(
                         field.getName(),
-                        abbreviate(value instanceof String text ? text : describeValue(value, language)));
+                        abbreviate(value instanceof String text ? text : describeValue(value, language, MAX_SHOWN)));
             }
         }
         return fields;
@@ -165,18 +204,18 @@ public final class FieldText {
         return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "…";
     }
 
-    private static String describeValue(Object value, Language language) {
+    private static String describeValue(Object value, Language language, int maxShown) {
         if (value instanceof Message message) {
-            return "{" + of(message, language) + "}";
+            return "{" + of(message, language, maxShown) + "}";
         } else if (value instanceof ByteString bytes) {
-            return describe(bytes).in(language);
+            return describe(bytes, maxShown).in(language);
         } else if (value instanceof String text) {
-            return describe(ByteString.copyFromUtf8(text)).in(language);
+            return describe(ByteString.copyFromUtf8(text), maxShown).in(language);
         } else if (value instanceof List<?> list) {
-            return list.size() > MAX_SHOWN
+            return list.size() > maxShown
                     ? Text.of("result.values", list.size()).in(language)
                     : list.stream()
-                            .map(item -> describeValue(item, language))
+                            .map(item -> describeValue(item, language, maxShown))
                             .toList()
                             .toString();
         }

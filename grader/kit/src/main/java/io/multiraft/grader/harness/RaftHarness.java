@@ -38,7 +38,7 @@ public final class RaftHarness implements Node {
     /** Task that proposes its argument as a command. {@link #decodeProposedEntry} decodes the result. */
     public static final String PROPOSE = "propose";
 
-    /** Task with which a server whose log is played by the test tells the index of its last applied entry. */
+    /** No server of the grader handles this task; the constant remains for tests of instructors. */
     public static final String APPLIED_INDEX = "appliedIndex";
 
     /** Task that requests a read index. {@link #decodeReadIndex} decodes the result. */

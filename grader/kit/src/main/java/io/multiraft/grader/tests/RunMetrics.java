@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Statistics over all runs of a {@link GradingSession}: how long they took, and how often they reached the situations
@@ -27,9 +31,16 @@ public final class RunMetrics {
     private Simulation lastSimulation;
     private long stepsWithoutSimulation;
 
+    /** Null if the run is not recorded, and while a model-based test searches for the input to report. */
+    private RunRecorder recorder;
+
+    /** What the report says about the latest direct call; null if a simulation has begun since then. */
+    private Supplier<Text> lastCall;
+
     /** Starts a new run. */
     void beginRun() {
         runs++;
+        lastCall = null;
         schedule = null;
         transcript = List.of();
         lastSimulation = null;
@@ -38,6 +49,7 @@ public final class RunMetrics {
     /** Adds a simulation to the current run. */
     void addSimulation(Simulation simulation) {
         simulations.add(simulation);
+        lastCall = null;
         lastSimulation = simulation;
     }
 
@@ -46,6 +58,29 @@ public final class RunMetrics {
         if (lastSimulation != null) {
             lastSimulation.recordPrinted(line);
         }
+    }
+
+    /** Like {@link #recordPrinted}, also without a simulation. Returns whether the line was recorded. */
+    public boolean printed(String line) {
+        if (recorder != null && lastSimulation != null) {
+            recordPrinted(line);
+        } else if (recorder != null) {
+            recorder.record(new TraceRecord(0, 0, "-", "prints", line));
+        }
+        return recorder != null;
+    }
+
+    void setRecorder(RunRecorder newRecorder) {
+        recorder = newRecorder;
+    }
+
+    Optional<RunRecorder> recorder() {
+        return Optional.ofNullable(recorder);
+    }
+
+    /** Sets the sentence that follows the transcript; it may be empty. */
+    void setLastCall(Supplier<Text> sentence) {
+        lastCall = sentence;
     }
 
     /** Sets the fault schedule of the current run. */
@@ -108,12 +143,15 @@ public final class RunMetrics {
      * runs.
      */
     public List<Text> sentences() {
-        return transcript;
+        Text call = lastCall == null ? Text.EMPTY : lastCall.get();
+        return call.isEmpty()
+                ? transcript
+                : Stream.concat(transcript.stream(), Stream.of(call)).toList();
     }
 
     /** The words of {@link #sentences}. */
     public List<String> transcript() {
-        return transcript.stream().map(Text::toString).toList();
+        return sentences().stream().map(Text::toString).toList();
     }
 
     /** Virtual time of the latest simulation in the last run; 0 if there is none. */

@@ -44,6 +44,7 @@ public abstract class Trial {
     /** A run that has not started yet. */
     protected Trial(Context context) {
         this.context = context;
+        context.metrics().setRecorder(context.recorder());
     }
 
     /** The seed of this run. */
@@ -94,12 +95,20 @@ public abstract class Trial {
      * fails.
      */
     protected final void execute(RandomSteps<?> input) {
+        context.metrics().setRecorder(null);
         input.execute(
                 test -> {
+                    context.metrics().setRecorder(context.recorder());
+                    context.metrics().setLastCall(null);
                     test.simulation().ifPresent(this::addSimulation);
                     context.metrics().setTranscript(test.sentences());
                 },
                 isTraced());
+    }
+
+    /** Makes the calls of a test that has no simulation. */
+    protected final DirectCalls directCalls() {
+        return new DirectCalls(context.metrics());
     }
 
     /** Tells the grader that the code under test does not hang, in a long test without a simulation. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
@@ -22,19 +23,22 @@ import java.util.function.UnaryOperator;
  * entries are applied, which snapshots are installed, up to where logs are compacted, when the service gets a read
  * index, and which entries the service had already applied when it booted.
  *
+ * @param serviceName the gRPC service whose commands are in the log
  * @param afterChange called with the applied index after each applied entry and each installed snapshot
  * @param wrapContext applied to the context with which the service starts Raft
  */
 record InstrumentedRaftFactory(
         RaftFactory delegate,
+        String serviceName,
         Consumer<NodeEffect> report,
         Consumer<Long> afterChange,
         UnaryOperator<NodeContext> wrapContext)
         implements RaftFactory {
 
     /** Creates a wrapper that passes the service's context to Raft unchanged. */
-    InstrumentedRaftFactory(RaftFactory delegate, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
-        this(delegate, report, afterChange, UnaryOperator.identity());
+    InstrumentedRaftFactory(
+            RaftFactory delegate, String serviceName, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
+        this(delegate, serviceName, report, afterChange, UnaryOperator.identity());
     }
 
     @Override
@@ -62,7 +66,8 @@ record InstrumentedRaftFactory(
         @Override
         public void apply(long index, ByteString command) {
             report.accept(new NodeEffect.Applied(index, command));
-            service.apply(index, command);
+            RunningCommand.apply(
+                    index, () -> CommandText.describe(command, serviceName), () -> service.apply(index, command));
             afterChange.accept(index);
         }
 

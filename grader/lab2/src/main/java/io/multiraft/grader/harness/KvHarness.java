@@ -8,6 +8,7 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvServer;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -46,8 +47,8 @@ public final class KvHarness {
         return report -> {
             Application<KvCommand> store = implementations.kvStore().create(limits);
             StateProbe probe = new StateProbe(store, report);
-            InstrumentedRaftFactory raft =
-                    new InstrumentedRaftFactory(implementations.raft(), report, probe::afterChange);
+            InstrumentedRaftFactory raft = new InstrumentedRaftFactory(
+                    implementations.raft(), KvServiceGrpc.SERVICE_NAME, report, probe::afterChange);
             ReplicatedService service = implementations.service().create(raft, members, store, options);
             probe.service = service;
             return new KvServer(service);

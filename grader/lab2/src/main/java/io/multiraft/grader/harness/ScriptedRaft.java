@@ -2,7 +2,9 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.kv.KvServer;
+import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.node.Address;
 import io.multiraft.node.ForwardingNodeContext;
 import io.multiraft.node.Node;
@@ -119,7 +121,11 @@ public final class ScriptedRaft implements Raft {
         services.handleTask(APPLY, (entries, reply) -> {
             for (long i = Keys.toLong(entries, 0); i > 0 && appliedIndex < log.size(); i--) {
                 ByteString command = log.get((int) appliedIndex);
-                stateMachine.apply(++appliedIndex, command);
+                long index = ++appliedIndex;
+                RunningCommand.apply(
+                        index,
+                        () -> CommandText.describe(command, KvServiceGrpc.SERVICE_NAME),
+                        () -> stateMachine.apply(index, command));
             }
             reply.send(ByteString.EMPTY);
         });

@@ -19,8 +19,10 @@ import java.util.function.Consumer;
  * stale, which happens if the service has not called {@link #stateReplaced}.
  */
 final class CachingStore extends StoreWrapper {
+    static final String WRITES = "number of writes";
+
     /** No key of a client has this length, so it cannot collide with them. */
-    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8("number of writes");
+    private static final ByteString WRITES_KEY = ByteString.copyFromUtf8(WRITES);
 
     private final Consumer<Text> onMistake;
     private long writes;

@@ -2,7 +2,9 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 
 /**
@@ -22,6 +24,14 @@ final class GroupEntry {
 
     static GroupEntry noOp(long term) {
         return new GroupEntry(term, ByteString.EMPTY, List.of());
+    }
+
+    Text text() {
+        return bytes.isEmpty() || commands.isEmpty()
+                ? Text.verbatim(CommandText.of(bytes))
+                : Text.list(commands.stream()
+                        .map(logged -> ScriptedClients.describe(logged.command()))
+                        .toList());
     }
 
     long term() {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.RunningCommand;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -32,7 +35,7 @@ import java.util.function.Consumer;
  * or term, and before it replaces any entries. It applies only committed entries, in order.
  */
 final class GroupMember implements Raft {
-    private static final String SNAPSHOT_KEYSPACE = "received";
+    static final String SNAPSHOT_KEYSPACE = "received";
 
     /**
      * A snapshot of another member.
@@ -69,6 +72,7 @@ final class GroupMember implements Raft {
     private Optional<Address> leader = Optional.empty();
     private long commitIndex;
     private long lastApplied;
+    private long snapshotIndex;
     private boolean isApplying;
     private List<Consumer<ReadIndex>> pendingReads = new ArrayList<>();
     private long highestReadIndex;
@@ -111,6 +115,7 @@ final class GroupMember implements Raft {
         role = Role.FOLLOWER;
         leader = Optional.empty();
         commitIndex = 0;
+        snapshotIndex = 0;
         isApplying = false;
         pendingReads = new ArrayList<>();
         highestReadIndex = 0;
@@ -293,7 +298,10 @@ final class GroupMember implements Raft {
             GroupEntry entry = log.get((int) lastApplied - 1);
             bytesSinceCompaction += entry.commandBytes();
             bytesSinceStart += entry.bytes().size();
-            proposals.callBack(() -> stateMachine.apply(lastApplied, entry.bytes()));
+            RunningCommand.apply(
+                    lastApplied,
+                    entry::text,
+                    () -> proposals.callBack(() -> stateMachine.apply(lastApplied, entry.bytes())));
         }
         isApplying = false;
     }
@@ -355,6 +363,7 @@ final class GroupMember implements Raft {
         context.storage().write(Durability.DURABLE, batch.build());
         lastApplied = snapshot.lastIncludedIndex();
         compactedIndex = lastApplied;
+        snapshotIndex = lastApplied;
         commitIndex = Math.max(commitIndex, lastApplied);
         bytesSinceCompaction = 0;
         stateMachine.install(lastApplied, SNAPSHOT_KEYSPACE);
@@ -365,6 +374,16 @@ final class GroupMember implements Raft {
     /** The applied index according to the code under test. */
     long appliedIndexOfStateMachine() {
         return stateMachine.appliedIndex();
+    }
+
+    Scripted.RaftState shownState() {
+        return new Scripted.RaftState(
+                isLeader(),
+                term,
+                commitIndex,
+                lastApplied,
+                snapshotIndex,
+                Lists.transform(log, entry -> new Scripted.Entry(entry.term(), entry.text())));
     }
 
     ProposalTracker proposals() {

@@ -37,6 +37,10 @@ final class ScopedStore extends StoreWrapper {
     }
 
     private static final String PREFIX = "#";
+
+    /** The beginning of the key that marks a scope as closed. */
+    static final String CLOSED = PREFIX + "closed";
+
     private static final ByteString WRONG_GROUP =
             KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build().toByteString();
 
@@ -89,7 +93,7 @@ final class ScopedStore extends StoreWrapper {
     }
 
     private static ByteString closedKey(long scope) {
-        return ByteString.copyFromUtf8(PREFIX + "closed" + scope);
+        return ByteString.copyFromUtf8(CLOSED + scope);
     }
 
     @Override

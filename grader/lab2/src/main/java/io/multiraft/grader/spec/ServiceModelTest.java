@@ -161,7 +161,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                     application,
                     mistakes,
                     this::nextCommandOfSameClient,
-                    simulation::nowMicros);
+                    simulation);
             nodes.put(member, node);
             return node;
         };

@@ -3,6 +3,9 @@ package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ReadOnlyState;
+import io.multiraft.grader.sim.RunningCommand;
+import io.multiraft.grader.sim.Scripted;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
@@ -19,7 +22,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /** A node with the replicated service under test on top of a {@link GroupMember}. */
 final class ServiceNode implements Node {
@@ -37,10 +39,10 @@ final class ServiceNode implements Node {
     /** Given a completed request, returns the next request, which the caller sends from within the callback. */
     private final Function<ServiceRequest, ServiceRequest> followUp;
 
-    /** The virtual time; a node's own clock starts again with each boot. */
-    private final LongSupplier clock;
+    private final Simulation simulation;
 
     private final Deque<Runnable> actions = new ArrayDeque<>();
+    private long requestCount;
 
     ServiceNode(
             GroupMember member,
@@ -48,13 +50,13 @@ final class ServiceNode implements Node {
             Application<KvCommand> application,
             List<Text> mistakes,
             Function<ServiceRequest, ServiceRequest> followUp,
-            LongSupplier clock) {
+            Simulation simulation) {
         this.member = member;
         this.service = service;
         this.application = application;
         this.mistakes = mistakes;
         this.followUp = followUp;
-        this.clock = clock;
+        this.simulation = simulation;
     }
 
     @Override
@@ -63,6 +65,10 @@ final class ServiceNode implements Node {
             actions.remove().run();
             reply.send(ByteString.EMPTY);
         });
+        simulation.recordScripted(() -> new Scripted.RaftLayer(member::shownState));
+        for (String keyPart : List.of(CachingStore.WRITES, ScopedStore.CLOSED, GroupMember.SNAPSHOT_KEYSPACE)) {
+            simulation.recordScripted(() -> new Scripted.Records(keyPart));
+        }
         service.start(context, services);
     }
 
@@ -73,23 +79,43 @@ final class ServiceNode implements Node {
 
     /** Passes a request to the service. If the request has follow-ups, its callback sends the next one. */
     void send(ServiceRequest request) {
-        request.recordSent(member, clock.getAsLong());
+        request.recordSent(member, simulation.nowMicros());
+        long number = ++requestCount;
+        simulation.recordScripted(() -> new Scripted.Request(request, clientOf(request), request.text()));
         LoggedCommand command = request.command();
         ByteString encoded = command.command().toByteString();
         Consumer<Outcome> onOutcome = outcome -> {
-            request.complete(outcome, clock.getAsLong());
+            simulation.addToHash(number);
+            simulation.recordScripted(() -> new Scripted.Result(request, request.text(), describe(request, outcome)));
+            request.complete(outcome, simulation.nowMicros());
             if (request.followUps() > 0) {
                 send(followUp.apply(request));
             }
         };
         ClientRequest clientRequest = new ClientRequest(command.clientId(), command.sequence(), encoded);
-        member.proposals().receive(request, () -> {
+        Runnable call = () -> {
             switch (request.method()) {
                 case SUBMIT -> service.submit(clientRequest, onOutcome);
                 case PROPOSE -> service.proposeInternal(encoded, onOutcome);
                 case READ -> service.read(clientRequest, onOutcome);
             }
-        });
+        };
+        RunningCommand.receive(request.text(), () -> member.proposals().receive(request, call));
+    }
+
+    private static String clientOf(ServiceRequest request) {
+        return request.method() == ServiceRequest.Method.PROPOSE
+                ? "app"
+                : "c" + request.command().clientId();
+    }
+
+    /** Does not throw if the outcome is invalid, because recording must not change the run. */
+    private static Text describe(ServiceRequest request, Outcome outcome) {
+        try {
+            return ServiceJudge.describe(request.command().command().getOperation(), outcome);
+        } catch (RuntimeException e) {
+            return Text.verbatim(outcome == null ? "null" : "?");
+        }
     }
 
     /** The mistakes that the service has made in its use of the application; empty if there are none. */

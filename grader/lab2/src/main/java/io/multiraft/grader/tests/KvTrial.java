@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import io.multiraft.grader.campaign.KvProfile;
 import io.multiraft.grader.campaign.KvRun;
 import io.multiraft.grader.campaign.KvSchedules;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.spec.ClientModelTest;
 import io.multiraft.grader.spec.ServiceModelTest;
@@ -12,6 +13,8 @@ import io.multiraft.grader.spec.ServiceTestProfile;
 import io.multiraft.grader.spec.StoreModelTest;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.service.Application;
 import io.multiraft.service.ServiceOptions;
 import java.util.Map;
@@ -86,7 +89,12 @@ public final class KvTrial extends Trial {
 
     /** Tests the store alone with a random sequence of commands. */
     public void runRandomStoreCommands() {
-        execute(StoreModelTest.random(implementations().kvStore(), seed()));
+        KvStoreFactory stores = limits -> directCalls()
+                .to(
+                        implementations().kvStore().create(limits),
+                        FieldText::whole,
+                        reply -> FieldText.whole(reply, KvReply.parser()));
+        execute(StoreModelTest.random(stores, seed()));
     }
 
     /** Like {@link #runRandomEvents}, but tests the client with scripted servers. */

@@ -7,6 +7,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigServer;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.node.Address;
@@ -90,6 +91,7 @@ public final class ConfigHarness {
             ChangeReporter reporter = new ChangeReporter(probe, report);
             InstrumentedRaftFactory raft = new InstrumentedRaftFactory(
                     implementations.raft(),
+                    ConfigServiceGrpc.SERVICE_NAME,
                     report,
                     newChangeListener.apply(report, probe).andThen(index -> reporter.endEntry()));
             probe.service = implementations

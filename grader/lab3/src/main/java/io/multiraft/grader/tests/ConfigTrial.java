@@ -20,7 +20,8 @@ public final class ConfigTrial extends Trial {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C55434B;
 
-    private static final int MAX_SHOWN_BUCKETS = 200;
+    /** Only the page shows a larger input. */
+    private static final int MAX_REPORTED_GIDS = 80;
 
     private static final Map<Boolean, ConfigSchedules> SCHEDULES = new ConcurrentHashMap<>();
 
@@ -32,20 +33,24 @@ public final class ConfigTrial extends Trial {
     public Rebalancer rebalancer() {
         Rebalancer underTest = implementations().config().rebalancer();
         return (owners, gids) -> {
-            try {
-                return underTest.rebalance(owners, gids);
-            } catch (RuntimeException e) {
-                if (owners.size() <= MAX_SHOWN_BUCKETS) {
-                    recordInput(Text.of("config.rebalancer-called", owners, gids));
-                }
-                throw e;
-            }
+            // copies, because the rebalancer may change its arguments
+            Object[] before = owners.toArray();
+            Object[] groups = gids.toArray();
+            return directCalls()
+                    .call(
+                            underTest,
+                            () -> Text.concat(
+                                    "rebalance(", ConfigCallText.gids(before), ", ", ConfigCallText.gids(groups), ")"),
+                            () -> underTest.rebalance(owners, gids),
+                            after -> ConfigCallText.gids(after.toArray()),
+                            /* isReported= */ before.length + groups.length <= MAX_REPORTED_GIDS);
         };
     }
 
     /** The replicated application of a config server, without a server. */
     public Application<ConfigCommand> application(int nBuckets) {
-        return implementations().config().create(nBuckets);
+        return directCalls()
+                .to(implementations().config().create(nBuckets), ConfigCallText::command, ConfigCallText::reply);
     }
 
     /** A new random number generator for the test, seeded with the seed of the run. */

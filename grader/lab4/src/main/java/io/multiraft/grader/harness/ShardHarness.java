@@ -7,6 +7,7 @@ import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.ShardServer;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import java.util.List;
 
 /**
@@ -43,7 +44,12 @@ public record ShardHarness(
             InstrumentedShardFactory shard =
                     new InstrumentedShardFactory(implementations.shard(), report, keys, records);
             ShardLayers layers = new ShardLayers(
-                    new InstrumentedRaftFactory(implementations.raft(), report, shard::afterChange, data::observeRaft),
+                    new InstrumentedRaftFactory(
+                            implementations.raft(),
+                            ShardKvServiceGrpc.SERVICE_NAME,
+                            report,
+                            shard::afterChange,
+                            data::observeRaft),
                     implementations.service(),
                     implementations.kvStore(),
                     shard);

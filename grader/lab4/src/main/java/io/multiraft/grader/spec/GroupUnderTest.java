@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.Address;
@@ -77,7 +78,11 @@ final class GroupUnderTest {
                             probe -> replica.runUncounted(probe)),
                     (gid, kvStore, shardOptions) ->
                             member = implementations.shard().create(gid, kvStore, shardOptions));
-            return new ShardServer(layers, GID, addresses(), List.of(ScriptedConfigServer.ADDRESS), options);
+            Node server = new ShardServer(layers, GID, addresses(), List.of(ScriptedConfigServer.ADDRESS), options);
+            return (context, services) -> {
+                server.start(context, services);
+                simulation.recordScripted(() -> new Scripted.RaftLayer(replica::shownState));
+            };
         }
 
         Address address() {

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.CommandText;
+import io.multiraft.grader.sim.Scripted;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.service.ClientRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +25,11 @@ final class ScriptedLog {
      * @param command the command for the application; empty if the entry is a no-op of the replicated service
      * @param client the request of a client that the command belongs to
      */
-    record Entry(long term, ByteString command, Optional<ClientRequest> client) {}
+    record Entry(long term, ByteString command, Optional<ClientRequest> client) {
+        Text text() {
+            return CommandText.ofApplication(command, ShardKvServiceGrpc.SERVICE_NAME);
+        }
+    }
 
     private final List<Entry> entries = new ArrayList<>();
     private final Runnable onAppend;
@@ -45,6 +54,10 @@ final class ScriptedLog {
 
     long commitIndex() {
         return commitIndex;
+    }
+
+    List<Scripted.Entry> shownEntries() {
+        return Lists.transform(entries, entry -> new Scripted.Entry(entry.term(), entry.text()));
     }
 
     long lastIndex() {

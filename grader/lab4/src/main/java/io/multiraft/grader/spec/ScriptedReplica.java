@@ -3,7 +3,8 @@ package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.sim.RunningCommand;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -17,7 +18,6 @@ import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.StateReader;
 import io.multiraft.shard.group.GroupCommands;
 import io.multiraft.shard.record.GroupCommand;
-import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +74,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     private NodeContext context;
     private final ScriptedState state;
     private long appliedIndex;
+    private long snapshotIndex;
     private long term;
     private Role role = Role.FOLLOWER;
     private Optional<Address> leader = Optional.empty();
@@ -123,7 +124,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     public void start(NodeContext nodeContext, Services services) {
         context = nodeContext;
         application.stateReplaced(state);
-        services.handleTask(RaftHarness.APPLIED_INDEX, (ignored, reply) -> reply.send(Keys.ofLong(appliedIndex)));
+
         handleTask(services, APPLY, this::applyNext);
         handleTask(services, LEARN_TERM, this::learnTerm);
         handleTask(services, INSTALL_SNAPSHOT, () -> installSnapshot(snapshotSource.get()));
@@ -140,6 +141,11 @@ final class ScriptedReplica<C> implements ReplicatedService {
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    Scripted.RaftState shownState() {
+        return new Scripted.RaftState(
+                isLeader(), term, log.commitIndex(), appliedIndex, snapshotIndex, log.shownEntries());
     }
 
     boolean isLeader() {
@@ -284,6 +290,10 @@ final class ScriptedReplica<C> implements ReplicatedService {
             return;
         }
         ScriptedLog.Entry entry = log.entry(++appliedIndex);
+        RunningCommand.apply(appliedIndex, entry::text, () -> apply(entry));
+    }
+
+    private void apply(ScriptedLog.Entry entry) {
         Outcome outcome = entry.client()
                 .filter(client -> client.sequence() != 0)
                 .map(this::executeOnce)
@@ -335,6 +345,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
     private void installSnapshot(ScriptedReplica<?> source) {
         if (source.appliedIndex > appliedIndex) {
             appliedIndex = source.appliedIndex;
+            snapshotIndex = appliedIndex;
             state.replace(source.image());
             pendingEntries.headMap(appliedIndex, true).clear();
             application.stateReplaced(state);

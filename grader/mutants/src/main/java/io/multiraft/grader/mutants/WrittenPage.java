@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** The content of the HTML page that shows a failed run. */
 public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages) {
     /** What the code under test has printed or traced, and the names of arguments. */
-    private static final Set<String> NOT_OUR_WORDS = Set.of("prints", "traces", "arguments");
+    private static final Set<String> NOT_OUR_WORDS = Set.of("prints", "traces", "variables", "arguments");
 
     /** What a page shows of its finding. */
     public enum Marks {
@@ -48,6 +48,9 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
     }
 
     Marks marks() {
+        if (timeline.at("/events/0/kind").asText().equals("direct")) {
+            return Marks.VALUES;
+        }
         boolean hasDiagram = timeline.path("events").size() > 1; // the last event is the end of the run
         if (hasDiagram) {
             return timeline.path("keyEvents").isEmpty() ? Marks.NOTHING : Marks.EVENTS;
@@ -65,6 +68,8 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
     private static void addTexts(JsonNode data, List<String> texts) {
         if (data.isTextual()) {
             texts.add(data.asText());
+        } else if (data.path("kind").asText().equals("direct")) {
+            return; // arguments and results are data
         } else if (data.isArray()) {
             data.forEach(item -> addTexts(item, texts));
         } else {

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
@@ -151,17 +152,53 @@ final class ClientOperations {
                 .orElse(List.of());
     }
 
+    /** The operation that began with {@code key}. */
+    Operation get(Object key) {
+        return operations.get(positions.get(key));
+    }
+
+    /** The operation whose result is the last event, so that the test has failed on seeing it; empty if there is none. */
+    Optional<Operation> endingTheRun(List<Event> events, long lastEventNumber) {
+        return operations.stream()
+                .filter(each -> each.to() != null && events.get(each.to()).number == lastEventNumber)
+                .max(Comparator.comparing(Operation::to));
+    }
+
+    /** The last write to the key of {@code later} that had returned when it was called. */
+    Optional<Operation> lastWriteBefore(Operation later) {
+        Optional<String> key = stringsIn(later.text()).findFirst();
+        return operations.stream()
+                .filter(each -> each.to() != null
+                        && each.to() < later.from()
+                        && !each.text().contains("GET"))
+                .filter(each -> stringsIn(each.text()).findFirst().equals(key))
+                .max(Comparator.comparing(Operation::to));
+    }
+
+    /** Marks an operation as the one that the finding objects to. */
+    void blame(Operation wrong, List<Event> events) {
+        String problem = Text.format("page.see-finding");
+        operations.set(
+                operations.indexOf(wrong),
+                new Operation(wrong.lane(), wrong.text(), wrong.result(), wrong.from(), wrong.to(), 0, null, problem));
+        Event last = events.get(wrong.to() == null ? wrong.from() : wrong.to());
+        last.marks.removeIf(mark -> mark.kind().equals("result"));
+        last.mark(
+                "refusal",
+                "✗ " + wrong.text() + " → " + (wrong.to() == null ? Text.format("page.ui.no-result") : wrong.result()));
+    }
+
     /** The strings in a command, without the semicolon that ends an appended token. */
     private static Stream<String> stringsIn(String notation) {
         return QUOTED.matcher(notation).results().map(match -> match.group(1)).filter(string -> !string.isEmpty());
     }
 
-    private void begin(Object key, int lane, String text, int event) {
+    void begin(Object key, int lane, String text, int event) {
         positions.put(key, operations.size());
         operations.add(new Operation(lane, text, null, event, null, 0, null, null));
     }
 
-    private void end(Object key, String result, int event) {
+    void end(Object key, String result, int event) {
         Integer position = positions.get(key);
         if (position != null && operations.get(position).to() == null) {
             Operation call = operations.get(position);

@@ -36,6 +36,18 @@ final class EventList {
         return event;
     }
 
+    /** Removes the last event if it is a task in which nothing has happened. An event of its lane must follow. */
+    void removeLastIfEmptyTask() {
+        if (last().filter(event -> event.kind.equals("task")
+                        && event.marks.isEmpty()
+                        && event.state.isEmpty()
+                        && event.variables.isEmpty()
+                        && event.prints.isEmpty())
+                .isPresent()) {
+            events.remove(events.size() - 1);
+        }
+    }
+
     long nowMicros() {
         return simulation.nowMicros();
     }

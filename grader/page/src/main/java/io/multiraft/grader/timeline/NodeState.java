@@ -23,7 +23,6 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusRequest;
-import io.multiraft.storage.Keys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,8 +37,7 @@ import java.util.TreeMap;
 final class NodeState {
     private static final long NO_ID = -1;
     private static final NodeEvent STATUS_TASK = new NodeEvent.Task(NO_ID, RaftStatusTask.NAME, ByteString.EMPTY);
-    private static final NodeEvent APPLIED_INDEX_TASK =
-            new NodeEvent.Task(NO_ID, RaftHarness.APPLIED_INDEX, ByteString.EMPTY);
+
     private static final NodeEvent SHARD_STATUS_REQUEST = new NodeEvent.Request(
             NO_ID,
             new Address("grader"),
@@ -57,8 +55,8 @@ final class NodeState {
 
     private io.multiraft.shard.rpc.StatusReply shardStatus;
 
-    /** The last applied entry of a server of lab 4 whose log is played by the test. */
-    private long scriptedIndex;
+    /** Null unless the test plays the Raft of this server. */
+    private ScriptedRaftState scriptedRaft;
 
     private long candidateTerm;
     private long leaderTerm;
@@ -70,7 +68,17 @@ final class NodeState {
     }
 
     long lastApplied() {
-        return status == null ? scriptedIndex : status.getLastApplied();
+        return status == null
+                ? scriptedRaft().map(ScriptedRaftState::lastApplied).orElse(0L)
+                : status.getLastApplied();
+    }
+
+    Optional<ScriptedRaftState> scriptedRaft() {
+        return Optional.ofNullable(scriptedRaft);
+    }
+
+    void follow(ScriptedRaftState raft) {
+        scriptedRaft = raft;
     }
 
     /** The status of the buckets; empty if this is not a server of lab 4. */
@@ -80,7 +88,7 @@ final class NodeState {
 
     /** Whether the node reports a status, as all servers do. */
     boolean isServer() {
-        return status != null || shardStatus != null;
+        return status != null || shardStatus != null || scriptedRaft != null;
     }
 
     /** The node has started, and has lost everything that was not on its disk. */
@@ -120,6 +128,7 @@ final class NodeState {
             describeChanges(event, before);
         }
         describeAppliedEntries(event, effects);
+        scriptedRaft().ifPresent(raft -> raft.update(event));
         boolean mayChangeBuckets = cause instanceof NodeEvent.Start
                 || (status == null && shardStatus != null)
                 || effects.stream()
@@ -162,29 +171,6 @@ final class NodeState {
         long version = shardStatus.getConfigVersion();
         if (version != (before == null ? 0 : before.getConfigVersion())) {
             event.markTerm("config", Text.format("page.adopts-configuration", version), version);
-        }
-        if (status == null) {
-            queryScriptedIndex(event, nowMicros);
-        }
-    }
-
-    private void queryScriptedIndex(Event event, long nowMicros) {
-        long before = scriptedIndex;
-        try {
-            for (NodeEffect effect : node.query(APPLIED_INDEX_TASK, nowMicros)) {
-                if (effect instanceof NodeEffect.TaskResult result) {
-                    scriptedIndex = Keys.toLong(result.result(), 0);
-                }
-            }
-        } catch (RuntimeException e) {
-            return; // the server has a real Raft, whose status() throws
-        }
-        if (scriptedIndex == before + 1 && !event.kind.equals("start")) {
-            event.markEntries(
-                    "apply",
-                    Text.format("page.applies", entries(scriptedIndex, scriptedIndex)),
-                    scriptedIndex,
-                    scriptedIndex);
         }
     }
 
@@ -387,10 +373,7 @@ final class NodeState {
             set(event, "commitIndex", status.getCommitIndex());
             set(event, "lastApplied", status.getLastApplied());
             set(event, "log", logText());
-        } else if (shardStatus != null && !reportedState.containsKey("log")) {
-            set(event, "role", shardStatus.getRole().toLowerCase(Locale.ROOT));
-            set(event, "lastApplied", scriptedIndex);
-        } else if (!reportedState.isEmpty()) {
+        } else if (reportedState.containsKey("log")) {
             reportedState.keySet().forEach(key -> event.state.put(key, null));
             reportedState.clear();
         }

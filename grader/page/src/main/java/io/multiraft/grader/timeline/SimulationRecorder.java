@@ -11,8 +11,10 @@ import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ProtocolText;
+import io.multiraft.grader.harness.StateHash;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.RunRecorder;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
@@ -24,6 +26,7 @@ import io.multiraft.grader.timeline.Timeline.SentMessage;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -66,6 +71,9 @@ final class SimulationRecorder implements RunRecorder {
             "Returned");
 
     private static final int MAX_STEP_LENGTH = 400;
+
+    private static final Set<Property> ABOUT_RESULTS =
+            Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, Property.HANDOVER);
 
     private record TimerKey(int lane, String name) {}
 
@@ -103,12 +111,25 @@ final class SimulationRecorder implements RunRecorder {
     /** Set by {@link #beforeHandler} and read by {@link #afterHandler}. */
     private NodeEvent nodeEventInProgress;
 
-    SimulationRecorder(Simulation simulation) {
+    /** The node that is handling an event, or has thrown in it; null if there is none. */
+    private SimNode nodeInProgress;
+
+    /** What a node has printed in its constructors, before its first event. */
+    private final List<String> printsBeforeStart = new ArrayList<>();
+
+    private final ScriptedRequests scriptedRequests;
+    private final StorageDescription storage = new StorageDescription();
+    private final VariableChanges variables = new VariableChanges();
+    private final Function<List<Object>, Map<String, String>> readVariables;
+
+    SimulationRecorder(Simulation simulation, Function<List<Object>, Map<String, String>> readVariables) {
+        this.readVariables = readVariables;
         this.simulation = simulation;
         this.events = new EventList(simulation);
         this.messages = new MessageList(simulation);
         this.unsentMessages = new UnsentMessages(events);
         this.faults = new FaultRecorder(events);
+        this.scriptedRequests = new ScriptedRequests(events, messages.all(), operations, this::lane);
     }
 
     private int lane(Address address) {
@@ -121,6 +142,7 @@ final class SimulationRecorder implements RunRecorder {
     public void beforeHandler(SimNode node, NodeEvent nodeEvent, Message message) {
         int lane = lane(node.address());
         nodeEventInProgress = nodeEvent;
+        nodeInProgress = node;
         if (message != null) {
             recordHandledMessage(lane, message);
             if (nodeEvent instanceof NodeEvent.Request request) {
@@ -133,6 +155,7 @@ final class SimulationRecorder implements RunRecorder {
         } else {
             events.add(lane, "task", nodeEvent.label());
         }
+        nodeStates.get(lane).scriptedRaft().ifPresent(ScriptedRaftState::rememberLog);
     }
 
     private void recordStart(int lane, SimNode node) {
@@ -140,9 +163,11 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.add(lane, "start", isRestart ? Text.format("page.restarts") : Text.format("page.starts"));
         event.cause = crashEventByLane.remove(lane);
         if (isRestart) {
-            event.disk = StorageDescription.of(node.currentImage());
-            event.mark("restart", Text.format("page.restarts-with", StorageDescription.summary(node.currentImage())));
+            event.disk = storage.of(node.currentImage());
+            event.mark("restart", Text.format("page.restarts-with", storage.summary(node.currentImage())));
         }
+        event.prints.addAll(printsBeforeStart);
+        printsBeforeStart.clear();
         faults.onNodeStarted(lane);
         nodeStates.computeIfAbsent(lane, key -> new NodeState(node)).onStart();
     }
@@ -163,10 +188,35 @@ final class SimulationRecorder implements RunRecorder {
         int eventIndex = events.current();
         Event event = events.get(eventIndex);
         effects.forEach(effect -> recordEffect(node, lane, eventIndex, effect));
+        variables.record(event, readVariables.apply(node.objectsUnderTest()));
+        nodeInProgress = null;
         NodeState state = nodeStates.get(lane);
         state.update(event, nodeEventInProgress, effects, simulation.nowMicros());
         state.shardStatus()
                 .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
+    }
+
+    @Override
+    public void onScripted(SimNode node, Scripted action) {
+        int lane = lane(node.address());
+        if (action instanceof Scripted.RaftLayer raft) {
+            nodeStates.get(lane).follow(new ScriptedRaftState(raft.current()));
+        } else if (action instanceof Scripted.Records records) {
+            storage.addKeysOfTest(records.keyPart());
+        } else if (action instanceof Scripted.Request request) {
+            recordStateSoFar(node);
+            scriptedRequests.request(lane, request);
+        } else if (action instanceof Scripted.Result result) {
+            scriptedRequests.result(result);
+        }
+    }
+
+    /** Ends the current event of {@code node} in the middle of its handler. */
+    private void recordStateSoFar(SimNode node) {
+        int lane = lane(node.address());
+        Event event = events.get(events.lastOf(lane).orElseThrow());
+        nodeStates.get(lane).scriptedRaft().ifPresent(raft -> raft.update(event));
+        variables.record(event, readVariables.apply(node.objectsUnderTest()));
     }
 
     /** The changes of buckets since the previous call, for example "group 1 freezes buckets 2, 3". */
@@ -186,7 +236,10 @@ final class SimulationRecorder implements RunRecorder {
         if (effect instanceof NodeEffect.SetTimer timer) {
             eventThatSetTimer.put(new TimerKey(lane, timer.name()), eventIndex);
         } else if (effect instanceof NodeEffect.Write write) {
-            event.writes.addAll(StorageDescription.of(write.durability(), write.batch()));
+            storage.addWrite(event, write);
+        } else if (effect instanceof NodeEffect.Report report && report.detail() instanceof StateHash) {
+            storage.addKeysOfTest(""); // the whole state machine of lab 1 belongs to the test
+
         } else if (effect instanceof NodeEffect.Applied applied) {
             event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
         } else if (effect instanceof NodeEffect.Call call) {
@@ -233,6 +286,9 @@ final class SimulationRecorder implements RunRecorder {
         sent.text = protocol.message(message);
         sent.fields = content.map(known -> FieldText.fields(known, Language.current()))
                 .orElse(Map.of());
+        if (content.orElse(null) instanceof AppendEntriesRequest request) {
+            storage.addKnownEntries(request.getEntriesList());
+        }
         if (content.orElse(null) instanceof ConfigReply reply && reply.hasConfig()) {
             bucketChanges.observe(reply.getConfig());
         }
@@ -276,7 +332,11 @@ final class SimulationRecorder implements RunRecorder {
         }
         Integer lane = laneNumbers.get(new Address(line.node()));
         Optional<Event> lastEventOfLane = events.lastOf(lane).map(events::get);
-        if (line.kind().equals("prints")) {
+        if (line.kind().equals("prints")
+                && !line.node().equals("-")
+                && (lastEventOfLane.isEmpty() || crashEventByLane.containsKey(lane))) {
+            printsBeforeStart.add(line.detail());
+        } else if (line.kind().equals("prints")) {
             lastEventOfLane.or(events::last).ifPresent(event -> event.prints.add(line.detail()));
         } else if (faults.recordIfFault(lane, line)) {
             if (line.kind().equals("crashes")) {
@@ -297,6 +357,10 @@ final class SimulationRecorder implements RunRecorder {
      * @param earlierSimulationCount how many simulations the test had started before this one
      */
     Timeline finish(Optional<Throwable> thrown, int earlierSimulationCount) {
+        if (nodeInProgress != null) {
+            recordStateSoFar(nodeInProgress);
+        }
+        storage.describeWrites();
         List<Lane> lanes = new ArrayList<>();
         laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
         messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
@@ -338,7 +402,12 @@ final class SimulationRecorder implements RunRecorder {
         String name = address.text();
         String group = name.matches("g\\d+-\\d+") ? name.substring(0, name.indexOf('-')) : "";
         boolean isServer = nodeStates.containsKey(lane) && nodeStates.get(lane).isServer();
-        return new Lane(name, group, simulation.isScripted(address) ? "test" : isServer ? "server" : "client");
+        return new Lane(
+                name,
+                group,
+                simulation.isScripted(address) || scriptedRequests.isClient(address)
+                        ? "test"
+                        : isServer ? "server" : "client");
     }
 
     private List<Integer> eventsExplainingFailure(List<Lane> lanes, Throwable thrown, Optional<Integer> noticed) {
@@ -350,10 +419,28 @@ final class SimulationRecorder implements RunRecorder {
                 Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
         Finding finding =
                 thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
-        return eventsOfNonLinearizableOperation.isEmpty()
-                ? new ExplainingEvents(lanes, events.all(), messages.all(), finding)
-                        .find(noticed, operations, this::eventsWithNumber)
-                : eventsOfNonLinearizableOperation;
+        if (!eventsOfNonLinearizableOperation.isEmpty()) {
+            return eventsOfNonLinearizableOperation;
+        }
+        Set<Integer> found = new TreeSet<>(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
+                .find(noticed, operations, this::eventsWithNumber));
+        List<Timeline.Operation> named = scriptedRequests.namedIn(finding.facts()).stream()
+                .map(operations::get)
+                .toList();
+        named.forEach(operation -> found.addAll(operation.callAndReturn()));
+        if (noticed.isEmpty()) {
+            named.stream()
+                    .findFirst()
+                    .or(() -> operations
+                            .endingTheRun(events.all(), simulation.eventCount())
+                            .filter(last -> scriptedRequests.isEmpty() && ABOUT_RESULTS.contains(finding.property())))
+                    .ifPresent(wrong -> {
+                        operations.lastWriteBefore(wrong).ifPresent(write -> found.addAll(write.callAndReturn()));
+                        operations.blame(wrong, events.all());
+                        found.addAll(wrong.callAndReturn());
+                    });
+        }
+        return List.copyOf(found);
     }
 
     private List<Integer> eventsWithNumber(long number) {

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.storage.Durability;
@@ -13,49 +14,85 @@ import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Describes stored records. Every implementation has its own format, so the format is guessed from the bytes: text,
- * numbers of eight bytes, and log entries.
+ * Describes stored records. Every implementation has its own format, so a value is decoded only if a message has
+ * shown that these bytes are a log entry.
  */
 final class StorageDescription {
     private static final int MAX_LINES = 40;
 
     private static final int MAX_RECORDS_IN_SUMMARY = 4;
 
-    private StorageDescription() {}
+    private static final int MAX_ESCAPED_BYTES = 24;
 
-    static List<String> of(Durability durability, WriteBatch batch) {
-        List<String> lines = new ArrayList<>();
-        for (WriteBatch.Operation operation : batch.operations()) {
-            lines.add(durability == Durability.RELAXED ? Text.format("page.relaxed", of(operation)) : of(operation));
+    private record PendingWrite(Timeline.Event event, NodeEffect.Write write) {}
+
+    private final Set<LogEntry> knownEntries = new HashSet<>();
+    private final Set<String> keysOfTest = new HashSet<>();
+    private final List<PendingWrite> writes = new ArrayList<>();
+
+    /** An entry without a command is too short to be recognised by its bytes. */
+    void addKnownEntries(List<LogEntry> entries) {
+        entries.stream().filter(entry -> !entry.getCommand().isEmpty()).forEach(knownEntries::add);
+    }
+
+    /** The test writes the records of the state machine whose keys contain {@code keyPart}, or this whole keyspace. */
+    void addKeysOfTest(String keyPart) {
+        keysOfTest.add(keyPart);
+    }
+
+    /** The write is described later, because a leader stores an entry before it sends it. */
+    void addWrite(Timeline.Event event, NodeEffect.Write write) {
+        writes.add(new PendingWrite(event, write));
+    }
+
+    void describeWrites() {
+        for (PendingWrite each : writes) {
+            boolean isRelaxed = each.write().durability() == Durability.RELAXED;
+            each.event()
+                    .writes
+                    .addAll(limited(each.write().batch().operations().stream()
+                            .limit(MAX_LINES + 1)
+                            .map(operation -> isRelaxed ? Text.format("page.relaxed", of(operation)) : of(operation))
+                            .toList()));
         }
-        return limited(lines);
+        writes.clear();
     }
 
     /** The first records on a disk, by keyspace. */
-    static List<String> of(MemoryStorage.Image image) {
+    List<String> of(MemoryStorage.Image image) {
         return limited(image.toMap().entrySet().stream()
                 .flatMap(keyspace ->
-                        keyspace.getValue().entrySet().stream().map(each -> keyspace.getKey() + ": " + record(each)))
+                        keyspace.getValue().entrySet().stream().map(each -> record(keyspace.getKey(), each)))
                 .limit(MAX_LINES + 1)
                 .toList());
     }
 
-    private static String record(Map.Entry<ByteString, ByteString> record) {
+    private String record(String keyspace, Map.Entry<ByteString, ByteString> record) {
+        String line = keyspace + ": " + record(record);
+        boolean isOfTest = keysOfTest.contains(keyspace)
+                || (keyspace.equals(StateMachine.KEYSPACE)
+                        && keysOfTest.stream().anyMatch(record.getKey().toStringUtf8()::contains));
+        return isOfTest ? Text.format("page.record-of-test", line) : line;
+    }
+
+    private String record(Map.Entry<ByteString, ByteString> record) {
         return key(record.getKey()) + " = " + value(record.getValue());
     }
 
     /** The first records on a disk, except those of the log and of the state machine. */
-    static String summary(MemoryStorage.Image image) {
+    String summary(MemoryStorage.Image image) {
         List<String> records = image.toMap().entrySet().stream()
                 .filter(keyspace -> !keyspace.getKey().equals(StateMachine.KEYSPACE))
                 .flatMap(keyspace -> keyspace.getValue().entrySet().stream())
                 .filter(record -> logEntry(record.getValue()).isEmpty())
-                .map(StorageDescription::record)
+                .map(this::record)
                 .limit(MAX_RECORDS_IN_SUMMARY)
                 .toList();
         return records.isEmpty() ? Text.format("page.no-records") : String.join(", ", records);
@@ -70,9 +107,9 @@ final class StorageDescription {
         return head;
     }
 
-    private static String of(WriteBatch.Operation operation) {
+    private String of(WriteBatch.Operation operation) {
         if (operation instanceof WriteBatch.Put put) {
-            return put.keyspace() + ": " + key(put.key()) + " = " + value(put.value());
+            return record(put.keyspace(), Map.entry(put.key(), put.value()));
         } else if (operation instanceof WriteBatch.Delete delete) {
             return Text.format("page.delete", delete.keyspace(), key(delete.key()));
         } else if (operation instanceof WriteBatch.DeleteRange range) {
@@ -86,17 +123,18 @@ final class StorageDescription {
         return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(key);
     }
 
-    private static String value(ByteString value) {
+    private String value(ByteString value) {
         if (FieldText.isPrintable(value)) {
             return FieldText.describe(value).shown();
         } else if (value.size() == Long.BYTES && value.byteAt(0) == 0) {
-            return Long.toString(Keys.toLong(value, 0));
-        } else if (value.size() == 2 * Long.BYTES && value.byteAt(0) == 0) {
-            return Keys.toLong(value, 0) + ", " + Keys.toLong(value, Long.BYTES);
+            return "ofLong(" + Keys.toLong(value, 0) + ")"; // a notation for these bytes, whatever they mean
         }
         return logEntry(value)
+                .filter(knownEntries::contains)
                 .map(entry -> FieldText.of(entry, Language.current()))
-                .orElseGet(() -> FieldText.describe(value).shown());
+                .orElseGet(() -> value.size() <= MAX_ESCAPED_BYTES
+                        ? FieldText.escaped(value)
+                        : FieldText.describe(value).shown());
     }
 
     private static Optional<LogEntry> logEntry(ByteString value) {

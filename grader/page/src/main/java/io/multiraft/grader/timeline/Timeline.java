@@ -8,6 +8,7 @@ import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,8 +44,11 @@ public record Timeline(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers) {
 
     /** The timeline of a run without any simulation. */
-    static final Timeline EMPTY = new Timeline(
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
+    static final Timeline EMPTY = ofDirectCalls(List.of(), List.of());
+
+    static Timeline ofDirectCalls(List<Lane> objects, List<Event> calls) {
+        return new Timeline(objects, calls, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
+    }
 
     /**
      * A node or a scripted peer.
@@ -85,7 +89,7 @@ public record Timeline(
         public Integer lane;
         /**
          * {@code message}, {@code timer}, {@code task}, {@code start}, {@code send}, {@code fault}, {@code step} of the
-         * test, or {@code end}; in a recorded history, {@code call} or {@code return}.
+         * test, or {@code end}; in a recorded history, {@code call} or {@code return}; without a simulation, {@code direct}.
          */
         public String kind;
         /** What happened, for example the name of the timer that fired; null if a message was handled. */
@@ -107,6 +111,9 @@ public record Timeline(
         public List<String> discarded = new ArrayList<>();
         /** The parts of the server's state that have changed; null for a part that is not known any more. */
         public Map<String, Object> state = new TreeMap<>();
+
+        /** The same for the {@link Variables} of the code under test; null for a row that no longer exists. */
+        public Map<String, String> variables = new LinkedHashMap<>();
 
         void mark(String markKind, String text) {
             marks.add(new Mark(markKind, text, 0, 0, 0, List.of()));

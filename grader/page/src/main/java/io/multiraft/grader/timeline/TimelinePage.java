@@ -45,6 +45,8 @@ public final class TimelinePage {
             "causes.js",
             "rows.js",
             "lanes.js",
+            "variables.js",
+            "calls.js",
             "state-panel.js",
             "evidence.js",
             "values.js",

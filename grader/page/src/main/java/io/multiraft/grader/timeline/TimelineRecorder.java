@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
@@ -11,7 +12,9 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,17 +33,58 @@ public final class TimelineRecorder implements RunRecorder {
     private long traceChars;
     private TraceRecord lastLine;
     private int simulationCount;
+    private boolean showsVariables = true;
+    private final DirectCallRecorder directCalls;
+
+    /** Whether the test has last called the code directly, and not in a simulation. */
+    private boolean isDirect = true;
 
     /** Creates a recorder. {@code trace} receives the lines of the trace. */
     public TimelineRecorder(RunRecorder trace) {
         this.trace = trace;
+        this.directCalls = new DirectCallRecorder(trace, this::readVariables);
+    }
+
+    /** Lets this recorder read no fields, because no page is made of its timeline. */
+    public TimelineRecorder withoutVariables() {
+        showsVariables = false;
+        return this;
+    }
+
+    private Map<String, String> readVariables(List<Object> objects) {
+        return showsVariables ? Variables.of(objects) : Map.of();
+    }
+
+    @Override
+    public void beforeDirectCall(Object target, Supplier<Text> call) {
+        isDirect = true;
+        directCalls.before(target, call);
+    }
+
+    @Override
+    public void afterDirectCall(Supplier<Text> result) {
+        directCalls.after(result);
+    }
+
+    @Override
+    public void onScripted(SimNode node, Scripted action) {
+        if (action instanceof Scripted.Result result) {
+            trace.record(new TraceRecord(
+                    lastLine.timeMicros(),
+                    lastLine.event(),
+                    node.address().text(),
+                    "completes",
+                    result.command() + ": " + result.outcome()));
+        }
+        recorder().onScripted(node, action);
     }
 
     @Override
     public void onStart(Simulation simulation) {
         simulationCount++;
         traceChars = 0;
-        lastSimulation = new SimulationRecorder(simulation);
+        lastSimulation = new SimulationRecorder(simulation, this::readVariables);
+        isDirect = false;
     }
 
     /** Where the events go: nowhere if the simulation has become too long. */
@@ -50,6 +94,10 @@ public final class TimelineRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
+        if (isDirect && line.kind().equals("prints")) {
+            directCalls.printed(line.detail());
+            return;
+        }
         trace.record(line);
         traceChars += CHARS_PER_LINE + line.kind().length() + line.detail().length();
         recorder().record(line);
@@ -58,6 +106,7 @@ public final class TimelineRecorder implements RunRecorder {
 
     @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message message) {
+        isDirect = false;
         recorder().beforeHandler(node, event, message);
     }
 
@@ -116,6 +165,6 @@ public final class TimelineRecorder implements RunRecorder {
      * @param thrown what the run has thrown; empty if it has passed
      */
     public Timeline finish(Optional<Throwable> thrown) {
-        return lastSimulation == null ? Timeline.EMPTY : lastSimulation.finish(thrown, simulationCount - 1);
+        return isDirect ? directCalls.finish() : lastSimulation.finish(thrown, simulationCount - 1);
     }
 }

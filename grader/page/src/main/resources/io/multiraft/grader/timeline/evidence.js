@@ -9,18 +9,19 @@ import { parseLog } from './state-panel.js';
 /** @typedef {{name: string, words: string}} Value */
 /** @typedef {{failed: boolean, property?: string, meaning?: string, facts?: string, title: string, story?: string[], evidence?: {arguments: Argument[], values: Value[], rules: string[]}}} Heading */
 /** @typedef {{from: number, to: number, term: string}} Segment */
+/** @typedef {{index: number, term: string, command: string}} Entry */
 /** @typedef {{lane: number, segments: Segment[], commitIndex: number}} Log */
 /** @typedef {{event: number, bucket: number, gid: number, status: string, version: number}} BucketChange */
 /**
  * @typedef {object} RunData
  * @property {{name: string, role: string, group?: string}[]} lanes
- * @property {{lane?: number, marks?: {buckets?: number[]}[]}[]} events
+ * @property {{lane?: number, state?: {entries?: Entry[]}, marks?: {buckets?: number[]}[]}[]} events
  * @property {number[]} keyEvents
  * @property {number[][]} eventsOfLane
  * @property {BucketChange[]} bucketChanges
  * @property {{version: number, bucket: number, gid: number}[]} owners
  * @property {() => number[]} orderedLanes
- * @property {(index: number) => {log?: string | null, commitIndex?: number}} stateAfter
+ * @property {(index: number) => {log?: string | null, commitIndex?: number, lastApplied?: number, lastIndex?: number, entries?: Entry[]}} stateAfter
  */
 
 const PROPERTIES_OF_LOGS = ['LOG_MATCHING', 'LEADER_COMPLETENESS', 'STATE_MACHINE_SAFETY'];
@@ -140,4 +141,37 @@ export function bucketOwners(run, heading, index) {
     return rows.length ? [html('h3', {}, say('owners', { bucket })), html('table', {}, html('tr', {}, ...head.map((name) => html('th', {}, name))), ...rows)] : [];
   });
   return tables.length ? html('section', { class: 'evidence owners' }, ...tables) : undefined;
+}
+
+/**
+ * The logs that the test plays below the code under test, with their commands; undefined if it plays none.
+ *
+ * @param {RunData} run
+ * @param {Heading} heading
+ * @param {number} index the selected event
+ */
+export function scriptedLogs(run, heading, index) {
+  const named = valuesOfType(heading, 'index').map(Number);
+  const states = run.orderedLanes().flatMap((lane) => {
+    const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
+    const state = last === undefined ? {} : run.stateAfter(last);
+    const { entries = [], lastApplied = 0, lastIndex: end = 0 } = state;
+    const earlier = run.eventsOfLane[lane].filter((event) => event < index).flatMap((event) => run.events[event].state?.entries ?? []);
+    const replaced = earlier.filter((old) => old.index > end || entries.some((entry) => entry.index === old.index && entry.term !== old.term));
+    return entries.length ? [{ name: run.lanes[lane].name, entries, replaced, lastApplied }] : [];
+  });
+  if (!states.length) return undefined;
+  const keyOf = (/** @type {Entry} */ entry) => `${entry.index}@${entry.term}`;
+  const entries = [...new Map(states.flatMap((state) => [...state.replaced, ...state.entries]).map((entry) => [keyOf(entry), entry])).values()].sort((a, b) => a.index - b.index);
+  const rows = entries.map((entry) => {
+    const cells = states.map(({ entries: own, replaced, lastApplied }) => {
+      if (replaced.some((each) => keyOf(each) === keyOf(entry))) return html('td', { class: 'named' }, '✗');
+      const has = entry.index < own[0].index || own.some((each) => keyOf(each) === keyOf(entry));
+      return html('td', {}, !has ? '' : entry.index <= lastApplied ? '●' : '○');
+    });
+    const term = html('td', { class: 'entry', style: `--term:${Number(entry.term) % 8}` }, entry.term);
+    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), term, html('td', { class: 'command' }, entry.command), ...cells);
+  });
+  const head = html('tr', {}, ...[say('index'), say('term'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)));
+  return html('section', { class: 'evidence entries' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('entries-legend')));
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page: connects the diagram, the state panel, the filters and the keyboard.
 
+import { callList } from './calls.js';
 import { explanation } from './causes.js';
 import { html } from './elements.js';
-import { bucketOwners, bucketsOfFinding, logComparison } from './evidence.js';
+import { bucketOwners, bucketsOfFinding, logComparison, scriptedLogs } from './evidence.js';
 import { Lanes } from './lanes.js';
 import { say } from './messages.js';
 import { LEVELS, Rows } from './rows.js';
@@ -23,7 +24,7 @@ const readJson = (id) => JSON.parse(byId(id).textContent);
 const heading = readJson('heading-data');
 const run = new Run(readJson('timeline'));
 const chain = explanation(run);
-const hasDiagram = run.events.some((event) => event.kind !== 'end');
+const hasDiagram = run.events.some((event) => event.kind !== 'end' && event.kind !== 'direct');
 const rows = new Rows(run, chain);
 const search = new Search(run);
 let lanes;
@@ -37,7 +38,7 @@ function select(index, position) {
   lanes.layout();
   lanes.reveal(index, position);
   showEvent(byId('panel'), run, index, select);
-  byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index)].filter(Boolean));
+  byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index), scriptedLogs(run, heading, index)].filter(Boolean));
   history.replaceState(null, '', `#event=${index}`);
 }
 
@@ -76,16 +77,17 @@ function markedEvents() {
   if (end?.kind !== 'end') return undefined;
   const links = run.keyEvents.map((index) => {
     const title = run.outcome(index) || run.trigger(index);
-    return html('button', { class: index === end.cause ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
+    return html('button', { class: index === end.cause || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
   });
   if (end.cause !== undefined) return links;
   return [...links, html('span', { class: 'remark' }, say(links.length ? 'no-cause' : 'no-events'))];
 }
 
-/** The event that has violated the property; else the last one that the finding is about; else the end. */
+/** The event that has violated the property; else the wrong result; else the last one that the finding is about; else the end. */
 function violation() {
   const end = run.events.at(-1);
-  return (end.kind === 'end' ? end.cause : undefined) ?? run.keyEvents.at(-1) ?? run.events.length - 1;
+  const wrong = run.operations.find((operation) => operation.problem);
+  return (end.kind === 'end' ? end.cause : undefined) ?? wrong?.to ?? run.keyEvents.at(-1) ?? run.events.length - 1;
 }
 
 function showHeading() {
@@ -183,10 +185,10 @@ function openAddress() {
 showHeading();
 if (!hasDiagram) {
   document.body.classList.add('empty');
-  byId('values').append(valueTable(heading));
+  byId('values').append(valueTable(heading), callList(run, heading.failed));
 } else {
   const eventful = run.events.filter((event, index) => run.isEventful(index)).length;
-  rows.level = LEVELS[run.events.length <= SHORT_RUN ? 2 : eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];
+  rows.level = LEVELS[run.events.length <= SHORT_RUN && run.showsSteps ? 2 : eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];
   byId('level').value = rows.level;
   rows.update();
   lanes = new Lanes(run, rows, chain, byId('lanes'), byId('diagram'), {

@@ -48,7 +48,7 @@ export class Rows {
     const message = this.run.messages[event.message];
     if (message && this.hiddenKinds.has(message.method)) return false;
     if (this.bucket !== '' && !this.#concernsBucket(index)) return false;
-    if (this.level === 'everything' || this.chain.has(index) || this.lastSteps.has(index)) return true;
+    if (this.level === 'everything' || this.chain.has(index) || (this.lastSteps.has(index) && this.run.showsSteps)) return true;
     if (this.level === 'changes') return this.run.isEventful(index);
     return this.#isMilestone(event) || this.adoptions.has(index);
   }

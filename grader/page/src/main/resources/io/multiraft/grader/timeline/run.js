@@ -47,6 +47,8 @@ export class Run {
       if (!this.sentIn.has(message.event)) this.sentIn.set(message.event, []);
       this.sentIn.get(message.event).push(index);
     });
+    // if the test plays both Raft and the clients, the diagram already shows what its steps say
+    this.showsSteps = !this.messages.some(Run.isCall);
     this.roles = this.lanes.map((lane, index) => this.#rolesOf(index));
   }
 
@@ -125,8 +127,14 @@ export class Run {
 
   /** The kind of a message, as the filter shows it. */
   static kindOf(message) {
+    if (Run.isCall(message)) return say(message.reply ? 'return' : 'call');
     if (Run.isHeartbeat(message)) return say('heartbeat');
     return message.reply ? say('reply', { method: message.method }) : message.method;
+  }
+
+  /** Whether the test has passed the message by calling a method. */
+  static isCall(message) {
+    return message?.method === 'call';
   }
 
   static isHeartbeat(message) {
@@ -138,15 +146,18 @@ export class Run {
     const event = this.events[index];
     if (event.message !== undefined) {
       const message = this.messages[event.message];
+      if (Run.isCall(message)) return say('call-arrives', { content: message.text });
       return `${say('message-from', { message: Run.kindOf(message), sender: this.nameOf(message.from) })} ${summaryOf(message)}`;
     }
     switch (event.kind) {
       case 'timer':
         return say('timer', { name: event.name });
       case 'task':
-        return say('task', { name: event.name });
+        if (event.marks && event.state) return '';
+        return !this.showsSteps && this.events[index - 1]?.kind === 'step' ? this.events[index - 1].name : say('task', { name: event.name });
       case 'send': {
         const message = this.messages[this.sentIn.get(index)[0]];
+        if (Run.isCall(message)) return say('sends', { message: message.text });
         const name = message.reply ? Run.kindOf(message) : event.name;
         return `${say('sends', { message: name })} ${summaryOf(message)}`;
       }
@@ -161,11 +172,11 @@ export class Run {
 
   /** What an event did, in a few words; empty if nothing of interest. */
   outcome(index) {
-    const { marks = [], kind } = this.events[index];
+    const { marks = [], prints = [], kind } = this.events[index];
     const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).map((message) =>
       say(message.reply ? 'replies-to' : 'sends-to', { message: message.method, receiver: this.nameOf(message.to), content: message.text ?? '' }),
     );
-    return [...marks.map((mark) => mark.text), ...new Set(sent)].join(' · ').replace(/\s+/g, ' ');
+    return [...marks.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
   }
 
   /** The client operation that begins or ends with an event. */
@@ -179,8 +190,10 @@ export class Run {
     return (
       event.kind === 'fault' ||
       event.kind === 'end' ||
-      event.kind === 'step' ||
-      event.kind === 'start' ||
+      (event.kind === 'step' && this.showsSteps) ||
+      (event.kind === 'start' && (this.showsSteps || event.cause !== undefined)) ||
+      Run.isCall(this.messages[event.message]) ||
+      this.serviceMessagesOf(index).some(Run.isCall) ||
       event.kind === 'call' ||
       event.kind === 'return' ||
       event.prints !== undefined ||
@@ -203,6 +216,7 @@ export class Run {
       ...(event.applied ?? []),
       ...(event.traces ?? []),
       ...(event.prints ?? []),
+      ...Object.entries(event.variables ?? {}).map(([name, value]) => `${name}=${value}`),
     ]
       .join('\n')
       .toLowerCase();

@@ -5,10 +5,11 @@ import { html } from './elements.js';
 import { logCell } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { Run } from './run.js';
+import { variableSection } from './variables.js';
 
 const MAX_LOG_CELLS = 14;
 
-const STATE_ORDER = ['role', 'currentTerm', 'votedFor', 'leader', 'log', 'commitIndex', 'lastApplied', 'configuration', 'buckets'];
+const STATE_ORDER = ['role', 'currentTerm', 'votedFor', 'leader', 'log', 'lastIndex', 'commitIndex', 'lastApplied', 'configuration', 'buckets'];
 
 function list(title, lines, className = '') {
   if (!lines?.length) return undefined;
@@ -98,12 +99,12 @@ const MAX_ORDER = 12;
 
 function operationSection(run, index, select) {
   const operation = run.operationAt(index);
-  if (!operation) return undefined;
+  if (!operation || (operation.problem && operation.result)) return undefined;
   const row = (each, number, state) =>
     html('tr', { class: each.problem ? 'problem' : each === operation ? 'changed' : '', onclick: () => select(each.to ?? each.from) }, html('td', {}, number), html('td', {}, run.nameOf(each.lane)), html('td', {}, each.text), html('td', {}, state));
   const order = run.operations.filter((each) => each.order).sort((a, b) => a.order - b.order);
   const problem = run.operations.find((each) => each.problem);
-  const table = problem && [
+  const table = problem && order.length && [
     html('h3', {}, say('longest-order')),
     html(
       'table',
@@ -111,13 +112,15 @@ function operationSection(run, index, select) {
       html('tbody', {}, ...order.slice(-MAX_ORDER).map((each) => row(each, String(each.order), each.stateAfter ?? '')), row(problem, '✗', problem.problem)),
     ),
   ];
-  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, `${operation.text}${operation.result ? ` → ${operation.result}` : operation.to === undefined ? ` (${say('no-result')})` : ''}`), ...(table ?? []));
+  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, `${operation.text}${operation.result ? ` → ${operation.result}` : operation.to === undefined ? ` (${say('no-result')})` : ''}`), ...(table || []));
 }
 
 /** Shows an event. `select(event)` is called for links to other events. */
 export function showEvent(panel, run, index, select) {
   const event = run.events[index];
   const message = run.messages[event.message];
+  // a client that the test plays has no fields, but those of the server that has replied explain the reply
+  const owner = run.lanes[event.lane]?.role === 'test' ? (message?.event ?? index) : index;
   const link = (text, target) =>
     html('button', { disabled: target === undefined ? '' : undefined, onclick: () => select(target) }, text);
   panel.replaceChildren(
@@ -126,8 +129,10 @@ export function showEvent(panel, run, index, select) {
     html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before'), run.neighbour(index, -1)), link(say('next'), run.neighbour(index, 1))),
     ...[
       list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
+      list('System.out', event.prints, 'prints'),
       operationSection(run, index, select),
-      message ? messageSection(message) : undefined,
+      message?.fields ? messageSection(message) : undefined,
+      variableSection(run, owner, run.actorOf(owner)),
       Object.keys(run.stateAfter(index)).length === 0 ? undefined : html('section', {}, html('h3', {}, say('state')), stateTable(run, index)),
       list(say('applies'), event.applied),
       run.lanes[event.lane]?.role === 'server' && (event.kind === 'message' || event.kind === 'timer')
@@ -136,7 +141,6 @@ export function showEvent(panel, run, index, select) {
       sentMessages(run, index, select),
       list(say('never-sent'), event.discarded, 'discarded'),
       list('context.trace', event.traces),
-      list('System.out', event.prints, 'prints'),
       event.kind === 'start' && event.cause !== undefined ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
     ].filter(Boolean),
   );

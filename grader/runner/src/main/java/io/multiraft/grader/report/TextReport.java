@@ -230,6 +230,7 @@ public final class TextReport {
         paragraphs.printAll(
                 failure.schedule() == null ? Text.format("report.label-events") : Text.format("report.label-faults"),
                 failure.shownStory());
+        paragraphs.printAll(Text.format("report.label-printed"), PrintedLines.of(home, failure));
         if (failure.hint() != null) {
             paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
         }

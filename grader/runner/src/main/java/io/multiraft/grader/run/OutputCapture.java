@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -16,8 +16,9 @@ import java.util.function.Supplier;
  * it prints become part of the trace; their number and length are limited.
  */
 final class OutputCapture extends OutputStream {
-    private static final int MAX_LINES = 5_000;
-    private static final int MAX_LINE_BYTES = 400;
+    private static final int MAX_LINES = 50_000;
+    private static final int MAX_LINE_BYTES = 2_000;
+    private static final int MAX_BYTES = 8 << 20;
 
     /** Receives the output of the current thread; null if it is not captured. */
     private static final ThreadLocal<LineSplitter> CURRENT_SPLITTER = new ThreadLocal<>();
@@ -25,30 +26,37 @@ final class OutputCapture extends OutputStream {
     /** Splits the output of one thread into lines. */
     private static final class LineSplitter {
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-        private final Consumer<String> sink;
+        private final Predicate<String> sink;
         private int lines;
+        private int bytes;
+        private boolean isCutOff;
+        private boolean isFull;
 
-        private LineSplitter(Consumer<String> sink) {
+        private LineSplitter(Predicate<String> sink) {
             this.sink = sink;
         }
 
         private void accept(int octet) {
-            if (lines > MAX_LINES) {
+            if (isFull) {
                 return;
             }
             if (octet == '\n') {
                 endLine();
-            } else if (octet != '\r' && line.size() < MAX_LINE_BYTES) {
+            } else if (line.size() == MAX_LINE_BYTES) {
+                isCutOff = true;
+            } else if (octet != '\r') {
                 line.write(octet);
             }
         }
 
         private void endLine() {
-            lines++;
-            sink.accept(
-                    lines > MAX_LINES
-                            ? Text.english("run.output-omitted", MAX_LINES)
-                            : line.toString(StandardCharsets.UTF_8));
+            if (lines == MAX_LINES || bytes > MAX_BYTES) {
+                isFull = sink.test(Text.english("run.output-omitted", lines));
+            } else if (sink.test(line.toString(StandardCharsets.UTF_8) + (isCutOff ? "…" : ""))) {
+                lines++;
+                bytes += line.size();
+            }
+            isCutOff = false;
             line.reset();
         }
 
@@ -59,8 +67,8 @@ final class OutputCapture extends OutputStream {
         }
     }
 
-    /** Runs {@code work} and passes each line that it prints on the calling thread to {@code sink}. */
-    static <T> T capture(Consumer<String> sink, Supplier<T> work) {
+    /** Runs {@code work} and passes each line that it prints on the calling thread to {@code sink}, which says whether it keeps it. */
+    static <T> T capture(Predicate<String> sink, Supplier<T> work) {
         LineSplitter splitter = new LineSplitter(sink);
         CURRENT_SPLITTER.set(splitter);
         try {

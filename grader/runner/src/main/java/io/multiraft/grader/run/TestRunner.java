@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
@@ -10,7 +11,6 @@ import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.NodeFailure;
-import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.tests.GradingSession;
@@ -132,7 +132,7 @@ final class TestRunner {
         try (TraceWriter trace = new TraceWriter(Files.newOutputStream(file))) {
             return executeTraced(
                     request,
-                    trace::write,
+                    new TimelineRecorder(trace::write),
                     timeline -> TimelinePage.writeData(FailureReporter.timelineFileFor(file), timeline));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -142,21 +142,20 @@ final class TestRunner {
     /** Does the same as {@link #execute}, but writes no files. */
     RunOutcome executeWithoutFiles(RunRequest request) {
         return request instanceof RunRequest.TracedRun traced
-                ? executeTraced(traced, line -> {}, timeline -> {})
+                ? executeTraced(traced, new TimelineRecorder(line -> {}).withoutVariables(), timeline -> {})
                 : execute(request);
     }
 
-    private RunOutcome executeTraced(RunRequest.TracedRun request, RunRecorder trace, Consumer<Timeline> onTimeline) {
+    private RunOutcome executeTraced(
+            RunRequest.TracedRun request, TimelineRecorder recorder, Consumer<Timeline> onTimeline) {
         GradingSession session = sessionFor(request.input());
-        TimelineRecorder recorder = new TimelineRecorder(trace);
+
         session.recordTo(recorder);
-        return OutputCapture.capture(session.metrics()::recordPrinted, () -> {
-            TestResultListener result = launch(request, session);
-            if (recorder.isComplete()) {
-                onTimeline.accept(recorder.finish(result.thrown));
-            }
-            return outcome(request, session, result);
-        });
+        TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
+        if (recorder.isComplete()) {
+            onTimeline.accept(recorder.finish(result.thrown));
+        }
+        return outcome(request, session, result);
     }
 
     private RunOutcome runTest(RunRequest request, GradingSession session) {
@@ -228,7 +227,12 @@ final class TestRunner {
                     totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session, thrown));
         } else if (thrown instanceof NodeFailure failure) {
             Text exception = CodeUnderTest.description(failure.thrown());
-            Text facts = Text.of("run.node-threw", failure.node(), exception, failure.activityText());
+            Text activity = failure.handledMessage()
+                    .map(new ProtocolText()::message)
+                    .filter(content -> !content.isEmpty())
+                    .map(content -> Text.of("sim.handled-content", failure.activityText(), content))
+                    .orElse(failure.activityText());
+            Text facts = Text.of("run.node-threw", failure.node(), exception, activity);
             return crash(session, totals, thrown, facts);
         }
         List<StackTraceElement> frames = List.of(thrown.getStackTrace());

@@ -10,6 +10,7 @@ import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
+import io.multiraft.grader.report.PrintedLines;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Columns;
@@ -36,7 +37,14 @@ final class WatchScreen {
     private static final int MAX_EVENTS = 8;
 
     /** The failure that is shown: the first one that was found. Its layer and page are null as long as they are unknown. */
-    private record Failure(String test, String title, Finding finding, List<String> events, String layer, Path page) {}
+    private record Failure(
+            String test,
+            String title,
+            Finding finding,
+            List<String> events,
+            List<String> printed,
+            String layer,
+            Path page) {}
 
     private final Path home;
     private final LabStep step;
@@ -66,7 +74,8 @@ final class WatchScreen {
     /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
         if (failure.isEmpty()) {
-            failure = Optional.of(new Failure(test.name(), test.shownTitle(), finding, List.of(), null, null));
+            failure =
+                    Optional.of(new Failure(test.name(), test.shownTitle(), finding, List.of(), List.of(), null, null));
             shownHintLevels = 1;
         }
     }
@@ -82,6 +91,7 @@ final class WatchScreen {
                     test.shownTitle(),
                     test.failure().finding(),
                     test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
+                    PrintedLines.of(home, test.failure()),
                     test.failure().layer(),
                     test.failure().picture() == null
                             ? null
@@ -253,6 +263,7 @@ final class WatchScreen {
         paragraphs.printAll(
                 Text.format("report.label-events"),
                 events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size()));
+        paragraphs.printAll(Text.format("report.label-printed"), shown.printed());
         if (hasEarlierLab()) { // the bug may be in an earlier lab
             paragraphs.print(Text.format("report.label-layer"), shown.layer());
         }

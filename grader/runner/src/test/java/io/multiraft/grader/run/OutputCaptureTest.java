@@ -34,9 +34,17 @@ final class OutputCaptureTest {
             out.println("x".repeat(1_000_000));
             IntStream.range(0, 100_000).forEach(out::println);
         });
-        assertThat(lines).hasSize(5_001);
-        assertThat(lines.get(0)).hasSize(400);
-        assertThat(lines.get(5_000)).contains("not shown");
+        assertThat(lines).hasSize(50_001);
+        assertThat(lines.get(0)).hasSize(2_001).endsWith("…");
+        assertThat(lines.get(50_000)).contains("not shown");
+    }
+
+    @Test
+    void linesThatAreNotKeptDoNotCount() {
+        OutputCapture.capture(
+                line -> line.equals("reported") && lines.add(line),
+                () -> out.append("shrinking\n".repeat(60_000)).append("reported"));
+        assertThat(lines).containsExactly("reported");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Records a run. In contrast to an {@link Observer}, it does not judge the run, and also learns about effects that a
@@ -43,6 +44,19 @@ public interface RunRecorder {
 
     /** The test says what it does or observes. */
     default void onTestStep(Text sentence) {}
+
+    /** The test does something inside {@code node}, which is handling an event. */
+    default void onScripted(SimNode node, Scripted action) {}
+
+    /**
+     * The test calls a method of {@code target} without a simulation.
+     *
+     * @param call the method with its arguments
+     */
+    default void beforeDirectCall(Object target, Supplier<Text> call) {}
+
+    /** That call has returned. */
+    default void afterDirectCall(Supplier<Text> result) {}
 
     /** A scripted peer receives a message. */
     default void onReceivedByScriptedPeer(Message message) {}

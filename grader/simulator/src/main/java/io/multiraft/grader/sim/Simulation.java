@@ -17,10 +17,12 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A simulated run: nodes, their disks and the network in virtual time. A single thread processes the events of a queue.
@@ -332,11 +334,13 @@ public final class Simulation {
         runningNode = node;
         try {
             CallbackFailure.reset();
+            RunningCommand.reset();
             List<NodeEffect> effects = node.deliver(entry.event(), now);
             CallbackFailure.rethrow();
             return effects;
         } catch (Throwable e) {
-            throw failure(node, entry.activity(), e);
+            Optional<Text> command = RunningCommand.activity();
+            throw failure(node, command.orElseGet(entry::activity), command.isEmpty() ? entry.message() : null, e);
         } finally {
             runningNode = null;
         }
@@ -346,11 +350,11 @@ public final class Simulation {
      * Wraps whatever the code of a node has thrown. Rethrows JVM errors other than a stack overflow, because a lack of
      * memory, for example, concerns all nodes.
      */
-    private static RuntimeException failure(SimNode node, Text activity, Throwable thrown) {
+    private static RuntimeException failure(SimNode node, Text activity, Message handled, Throwable thrown) {
         if (thrown instanceof VirtualMachineError error && !(error instanceof StackOverflowError)) {
             throw error;
         }
-        return new NodeFailure(node.address(), activity, thrown);
+        return new NodeFailure(node.address(), activity, handled, thrown);
     }
 
     private void processEffect(SimNode node, NodeEffect effect, Batch batch) {
@@ -383,7 +387,7 @@ public final class Simulation {
             kind = event.kind();
             text = text(event);
         } catch (Throwable e) {
-            throw failure(node, Text.of("sim.described-trace-event"), e);
+            throw failure(node, Text.of("sim.described-trace-event"), null, e);
         }
         record(node.address(), kind, text);
     }
@@ -751,6 +755,18 @@ public final class Simulation {
 
     private String text(Message message) {
         return message + " " + describer.message(message);
+    }
+
+    /** Tells the recorder, if there is one, what the test does inside the node that is handling an event. */
+    public void recordScripted(Supplier<Scripted> action) {
+        if (recorder != null && runningNode != null) {
+            recorder.onScripted(runningNode, action.get());
+        }
+    }
+
+    /** Makes the {@link #traceHash} depend on something that no message shows, such as the order of callbacks. */
+    public void addToHash(long value) {
+        hash.add(value);
     }
 
     /** Adds a line to the trace that says what a test does or observes. */

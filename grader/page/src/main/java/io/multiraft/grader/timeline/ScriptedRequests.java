@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import io.multiraft.grader.sim.Scripted;
+import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.Timeline.Event;
+import io.multiraft.grader.timeline.Timeline.SentMessage;
+import io.multiraft.node.Address;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Draws the requests that a test passes to a node by calling a method, and their outcomes, as messages of clients. */
+final class ScriptedRequests {
+    /** All further clients share one lane. */
+    private static final int MAX_CLIENTS = 6;
+
+    private static final int MAX_LENGTH = 400;
+
+    /** The page knows by this name that the message is a call of a method. */
+    private static final String METHOD = "call";
+
+    private record Sent(Object id, int lane, Text command) {}
+
+    private final EventList events;
+    private final List<SentMessage> messages;
+    private final ClientOperations operations;
+    private final Function<Address, Integer> laneOf;
+    private final Set<Address> clients = new HashSet<>();
+    private final Map<Object, Sent> requests = new LinkedHashMap<>();
+
+    ScriptedRequests(
+            EventList events,
+            List<SentMessage> messages,
+            ClientOperations operations,
+            Function<Address, Integer> laneOf) {
+        this.events = events;
+        this.messages = messages;
+        this.operations = operations;
+        this.laneOf = laneOf;
+    }
+
+    boolean isEmpty() {
+        return requests.isEmpty();
+    }
+
+    boolean isClient(Address address) {
+        return clients.contains(address);
+    }
+
+    /** Adds the sending and the receiving event. The rest of the node's handler belongs to the latter. */
+    void request(int server, Scripted.Request request) {
+        Address named = new Address(request.client());
+        Address client = clients.size() < MAX_CLIENTS || isClient(named) ? named : new Address("…");
+        clients.add(client);
+        int lane = laneOf.apply(client);
+        String command = request.command().limitedTo(MAX_LENGTH).shown();
+        events.removeLastIfEmptyTask();
+        events.add(lane, "send", METHOD);
+        requests.put(request.id(), new Sent(request.id(), lane, request.command()));
+        operations.begin(request.id(), lane, command, events.current());
+        deliver(server, command, /* isReply= */ false);
+    }
+
+    void result(Scripted.Result result) {
+        int handler = events.current();
+        String outcome = result.outcome().limitedTo(MAX_LENGTH).shown();
+        deliver(requests.get(result.id()).lane(), outcome, /* isReply= */ true);
+        operations.end(result.id(), outcome, events.current());
+        events.setCurrent(handler);
+    }
+
+    private void deliver(int receiver, String text, boolean isReply) {
+        SentMessage message = new SentMessage();
+        message.sendingEventIndex = events.current();
+        message.from = events.get(events.current()).lane;
+        message.to = receiver;
+        message.method = METHOD;
+        message.reply = isReply;
+        message.sent = events.nowMicros();
+        message.text = text;
+        Event received = events.add(receiver, "message", null);
+        received.cause = message.sendingEventIndex;
+        received.messageIndex = messages.size();
+        message.handlingEvents.add(events.current());
+        messages.add(message);
+    }
+
+    /** The ids of the requests that {@code facts} name, in this order. Of equal requests, it is the latest. */
+    List<Object> namedIn(Text facts) {
+        Map<Text, Object> ids = new HashMap<>();
+        requests.values().forEach(sent -> ids.put(sent.command(), sent.id()));
+        return facts.parts().map(ids::get).filter(Objects::nonNull).distinct().toList();
+    }
+}

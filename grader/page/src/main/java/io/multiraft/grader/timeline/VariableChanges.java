@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.collect.Sets;
+import io.multiraft.grader.timeline.Timeline.Event;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** Adds to each event the {@link Variables} that it has changed. In a very long run, the earliest events lose theirs. */
+final class VariableChanges {
+    private static final long MAX_CHARS = 4 << 20;
+
+    private final Map<Integer, Map<String, String>> latest = new HashMap<>();
+    private final Deque<Event> recorded = new ArrayDeque<>();
+
+    /** For each lane, the event that has taken over the changes of all events before it. */
+    private final Map<Integer, Event> firstKept = new HashMap<>();
+
+    private long chars;
+
+    void record(Event event, Map<String, String> rows) {
+        Map<String, String> before = Objects.requireNonNullElse(latest.put(event.lane, rows), Map.of());
+        rows.forEach((name, value) -> {
+            if (!value.equals(before.get(name))) {
+                event.variables.put(name, value);
+            }
+        });
+        Sets.difference(before.keySet(), rows.keySet()).forEach(name -> event.variables.put(name, null));
+        if (!event.variables.isEmpty() && recorded.peekLast() != event) {
+            recorded.add(event);
+            chars += charsOf(event);
+        }
+        while (chars > MAX_CHARS) {
+            mergeOldest();
+        }
+    }
+
+    private void mergeOldest() {
+        Event oldest = recorded.remove();
+        chars -= charsOf(oldest);
+        Event earlier = firstKept.put(oldest.lane, oldest);
+        if (earlier != null && earlier != oldest) {
+            Map<String, String> all = earlier.variables;
+            all.putAll(oldest.variables);
+            all.values().removeIf(Objects::isNull);
+            oldest.variables = all;
+            earlier.variables = new LinkedHashMap<>();
+        }
+    }
+
+    private static long charsOf(Event event) {
+        return event.variables.entrySet().stream()
+                .mapToLong(row ->
+                        row.getKey().length() + String.valueOf(row.getValue()).length())
+                .sum();
+    }
+}

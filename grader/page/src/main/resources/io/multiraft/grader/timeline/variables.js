@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// The fields of the student's objects after an event, with what the event has changed.
+
+import { html } from './elements.js';
+import { say } from './messages.js';
+
+/** @typedef {{events: {lane?: number, kind: string, variables?: Record<string, string | null>}[]}} RecordedRun */
+
+const byName = new Intl.Collator('en', { numeric: true }).compare;
+
+/**
+ * The rows of a lane after all events before `end`.
+ *
+ * @param {RecordedRun} run
+ * @param {number | undefined} lane
+ * @param {number} end
+ */
+function variablesBefore(run, lane, end) {
+  /** @type {Map<string, string>} */
+  const rows = new Map();
+  for (const event of run.events.slice(0, end)) {
+    for (const [name, value] of Object.entries((event.lane === lane && event.variables) || {})) {
+      if (value === null) rows.delete(name);
+      else rows.set(name, value);
+    }
+  }
+  return rows;
+}
+
+/**
+ * A table for each object, with the changed rows first and long constants last; undefined if the event's node has no fields to show.
+ *
+ * @param {RecordedRun} run
+ * @param {number} index
+ * @param {string} node its name
+ */
+export function variableSection(run, index, node) {
+  const { lane, kind } = run.events[index];
+  const after = variablesBefore(run, lane, index + 1);
+  if (!after.size || kind === 'fault') return undefined;
+  const before = variablesBefore(run, lane, index);
+  const isChanged = (/** @type {string} */ name) => before.size > 0 && before.get(name) !== after.get(name);
+  const changesLater = new Set(run.events.filter((event) => event.lane === lane && event.kind !== 'start').flatMap((event) => Object.keys(event.variables ?? {})));
+  const rank = (/** @type {string} */ name) => (isChanged(name) ? 0 : changesLater.has(name) ? 1 : 2 + (after.get(name) ?? '').length);
+  const names = [...new Set([...after.keys(), ...before.keys()])].sort((a, b) => rank(a) - rank(b) || byName(a, b));
+  const objectOf = (/** @type {string} */ name) => name.split('.')[0];
+  const row = (/** @type {string} */ name) => {
+    const [old, value] = [before.get(name), after.get(name)];
+    const content = isChanged(name) ? [old && html('del', {}, old), old && value && ' → ', value && html('ins', {}, value)] : [value];
+    return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, name.slice(objectOf(name).length + 1)), html('td', {}, ...content));
+  };
+  const tables = [...new Set(names.map(objectOf))].flatMap((object) => [
+    html('h3', {}, say('variables', { object, node })),
+    html('table', {}, ...names.filter((name) => objectOf(name) === object).map(row)),
+  ]);
+  return html('section', { class: 'variables' }, ...tables);
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.report;
+
+import com.google.common.base.Ascii;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds what the code under test has printed in the trace of a failed run. */
+public final class PrintedLines {
+    private static final int MAX_LINES = 5;
+    private static final int MAX_LENGTH = 240;
+    private static final Pattern PRINTS = Pattern.compile(" *\\S+ +\\d+ (\\S+) +prints +(.*)");
+
+    private PrintedLines() {}
+
+    /** The last lines, each after the name of its node; none if the failure has no trace. */
+    public static List<String> of(Path home, GradeReport.Failure failure) {
+        if (failure.trace() == null || !Files.isRegularFile(home.resolve(failure.trace()))) {
+            return List.of();
+        }
+        List<String> all = FileAccess.unchecked(() -> {
+            try (Stream<String> lines = Files.lines(home.resolve(failure.trace()))) {
+                return lines.filter(line -> line.contains("prints"))
+                        .map(PRINTS::matcher)
+                        .filter(Matcher::matches)
+                        .map(line -> (line.group(1).equals("-") ? "" : line.group(1) + ": ")
+                                + Ascii.truncate(line.group(2), MAX_LENGTH, "…"))
+                        .toList();
+            }
+        });
+        int omitted = all.size() - MAX_LINES;
+        return omitted <= 0
+                ? all
+                : Stream.concat(
+                                Stream.of(Text.format("report.earlier-lines", omitted)),
+                                all.stream().skip(omitted))
+                        .toList();
+    }
+}
