@@ -4,7 +4,6 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.compat.Releases;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
@@ -12,6 +11,7 @@ import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
+import io.multiraft.grader.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saved failures, histories and progress, as each release has written them into the folder {@code .lab}. */
 class EarlierFilesTest {
-    private static final String RELEASES = "io.multiraft.grader.compat.Releases#all";
+    private static final String RELEASES = "io.multiraft.grader.testing.Releases#all";
 
     @TempDir
     Path folder;
@@ -71,9 +72,10 @@ class EarlierFilesTest {
         assertThat(check.err()).isEmpty();
     }
 
-    @Test
-    void progressIsKept() throws IOException {
-        ProgressFile progress = new ProgressFile(Releases.unpack("15bfc1c8", "saved", folder));
+    @ParameterizedTest
+    @ValueSource(strings = {"15bfc1c8", "2123a002"})
+    void progressIsKept(String release) throws IOException {
+        ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
         LastFailure failure = progress.lastFailure().orElseThrow();
         assertThat(failure.property()).isEqualTo(Property.ELECTION_SAFETY);
         assertThat(new TestCatalogue().select(List.of(failure.test()))).hasSize(1);

@@ -24,6 +24,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.scale.ScaleReport;
+import io.multiraft.grader.testing.Releases;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.kv.rpc.KvServiceGrpc;

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.multiraft.config.ConfigLayers;
+import io.multiraft.grader.testing.Releases;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
@@ -63,7 +64,7 @@ class StoredClusterTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.multiraft.grader.compat.Releases#all")
+    @MethodSource("io.multiraft.grader.testing.Releases#all")
     @Timeout(300)
     void theHandoversAreCompletedAndAllValuesAreThere(String release, @TempDir Path folder) throws Exception {
         Path data = Releases.unpack(release, "transfer", folder);

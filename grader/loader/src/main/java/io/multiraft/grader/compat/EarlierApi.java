@@ -172,6 +172,16 @@ public final class EarlierApi {
         return type.replaceFirst("(\\$Builder|OrBuilder|\\$CommandCase)$", "");
     }
 
+    /** The differences that remain after a {@link SourceTranslation}. */
+    public EarlierApi withoutOldNames() {
+        EarlierApi api = new EarlierApi(release);
+        api.adapters.putAll(adapters);
+        api.adapters.keySet().retainAll(Set.of(Type.getInternalName(Application.class)));
+        api.newConstants.addAll(newConstants);
+        api.symptoms.addAll(symptoms);
+        return api;
+    }
+
     /** The commit of the release. */
     public String release() {
         return release;

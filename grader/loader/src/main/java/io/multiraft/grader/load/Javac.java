@@ -3,17 +3,21 @@ package io.multiraft.grader.load;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.sun.source.util.JavacTask;
 import io.multiraft.grader.compat.EarlierApi;
+import io.multiraft.grader.compat.SourceTranslation;
 import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -46,8 +50,12 @@ final class Javac {
     private final Path target;
 
     Javac(SourceTree tree, Path target) {
+        this(tree, tree.texts(), target);
+    }
+
+    private Javac(SourceTree tree, SortedMap<Path, String> sources, Path target) {
         this.tree = tree;
-        this.sources = tree.texts();
+        this.sources = sources;
         this.target = target;
     }
 
@@ -57,22 +65,60 @@ final class Javac {
      * @throws ImplementationException with the errors against the release that fits the code best
      */
     void compile(List<Path> classPath) throws IOException {
-        Attempt best = attempt(classPath);
-        if (best.compiled()) {
-            return;
-        }
+        Attempt today = attempt(classPath);
+        Attempt best = bestOf(today, EarlierApi.all(), classPath);
         for (EarlierApi api : EarlierApi.all()) {
+            if (!best.compiled() && today.errorsExplainedBy(api) > 0) {
+                best = attemptWithTodaysNames(api, classPath).orElse(best);
+            }
+        }
+        if (!best.compiled()) {
+            throw new ImplementationException(CompilerErrors.describe(tree, best.diagnostics(), best.output()));
+        }
+    }
+
+    private Attempt bestOf(Attempt today, List<EarlierApi> releases, List<Path> classPath) throws IOException {
+        Attempt best = today;
+        for (EarlierApi api : releases) {
             if (best.errorsExplainedBy(api) > 0) {
                 Attempt earlier = attemptAgainst(api, classPath);
                 if (earlier.compiled()) {
                     api.translate(target, tree.packageName());
-                    return;
+                    return earlier;
                 } else if (earlier.errorsExplainedBy(api) < best.errorsExplainedBy(api)) {
                     best = earlier;
                 }
             }
         }
-        throw new ImplementationException(CompilerErrors.describe(tree, best.diagnostics(), best.output()));
+        return best;
+    }
+
+    /** Empty if the sources have no name of this release. */
+    private Optional<Attempt> attemptWithTodaysNames(EarlierApi api, List<Path> classPath) throws IOException {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        SortedMap<Path, String> translated;
+        try (StandardJavaFileManager files =
+                compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
+            files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
+            translated = SourceTranslation.translate(api, sources, texts -> (JavacTask) compiler.getTask(
+                    Writer.nullWriter(),
+                    files,
+                    diagnostic -> {},
+                    List.of("--release", "17", "-proc:none", "--should-stop=ifError=FLOW"),
+                    null,
+                    texts.entrySet().stream().map(Javac::inMemory).toList()));
+        } catch (IllegalStateException | StackOverflowError e) {
+            return Optional.empty(); // the compiler cannot analyse this code, so its first errors are reported
+        }
+        if (translated.equals(sources)) {
+            return Optional.empty();
+        }
+        MoreFiles.deleteDirectoryContents(target, RecursiveDeleteOption.ALLOW_INSECURE);
+        Javac javac = new Javac(tree, translated, target);
+        return Optional.of(javac.bestOf(
+                javac.attempt(classPath),
+                EarlierApi.all().stream().map(EarlierApi::withoutOldNames).toList(),
+                classPath));
     }
 
     private Attempt attemptAgainst(EarlierApi api, List<Path> classPath) throws IOException {

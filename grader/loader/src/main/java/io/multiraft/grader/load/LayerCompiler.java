@@ -12,6 +12,7 @@ import io.grpc.stub.AbstractStub;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.HostListener;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -252,7 +253,12 @@ public final class LayerCompiler {
     /** The jars or folders that implementations are compiled against. */
     public static List<Path> frameworkClassPath() {
         Stream<Class<?>> libraries = Stream.of(
-                JsonProperty.class, MethodDescriptor.class, AbstractStub.class, ProtoUtils.class, MessageLite.class);
+                HostListener.class,
+                JsonProperty.class,
+                MethodDescriptor.class,
+                AbstractStub.class,
+                ProtoUtils.class,
+                MessageLite.class);
         return Stream.concat(Stream.of(Layer.values()).flatMap(layer -> layer.factories().stream()), libraries)
                 .map(LayerCompiler::locationOf)
                 .distinct()

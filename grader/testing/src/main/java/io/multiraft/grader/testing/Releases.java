@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.compat;
+package io.multiraft.grader.testing;
 
 import java.io.IOException;
 import java.nio.file.Files;
