@@ -50,6 +50,8 @@
         <include>lab?-*/skeleton.sha256</include>
         <include>lab?-*/src/main/**</include>
         <include>solutions/src/main/**</include>
+        <include>grader/host/pom.xml</include>
+        <include>grader/host/src/main/**</include>
         <include>grader/points.properties</include>
         <include>grader/src/test/mutants/**</include>
         <include>grader/src/test/variants/**</include>

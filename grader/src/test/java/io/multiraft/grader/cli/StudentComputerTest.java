@@ -144,11 +144,11 @@ class StudentComputerTest {
     @Test
     void theModulesNeedNoGeneratedSources() {
         String pom = FileAccess.read(folder.resolve("origin/lab2-kv/pom.xml"));
-        assertThat(pom).doesNotContain("protobuf-maven-plugin");
+        assertThat(pom).doesNotContain("protobuf-maven-plugin", "<artifactId>host<");
         assertThat(Pattern.compile("<systemPath>.*/(.*)</systemPath>")
                         .matcher(pom)
                         .results())
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(
                         jar -> assertThat(folder.resolve("origin/grader/lib").resolve(jar.group(1)))
                                 .exists());

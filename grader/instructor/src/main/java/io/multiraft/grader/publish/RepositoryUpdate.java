@@ -7,6 +7,7 @@ import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -132,10 +133,20 @@ public final class RepositoryUpdate {
             String backup = backUp(name);
             try {
                 Files.delete(folder.resolve(name));
+                removeEmptyParents(folder.resolve(name));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             changed("removed " + name + backup);
+        }
+    }
+
+    private static void removeEmptyParents(Path file) {
+        Path parent = file.getParent();
+        while (parent != null
+                && Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)
+                && parent.toFile().delete()) {
+            parent = parent.getParent();
         }
     }
 

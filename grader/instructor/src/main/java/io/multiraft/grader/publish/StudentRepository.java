@@ -123,20 +123,28 @@ public final class StudentRepository {
         for (String lab : labs) {
             Skeleton skeleton = Skeleton.of(home, lab);
             String module = skeleton.module() + "/";
-            copy(module + "pom.xml", text -> StudentPom.withGeneratedClasses(text, jarsUpTo(lab)));
+            copy(
+                    module + "pom.xml",
+                    text -> StudentPom.withGeneratedClasses(withHostLibraries(lab, text), jarsUpTo(lab)));
             GivenFiles.sources(home, skeleton.module()).forEach(file -> copy(file, text -> text));
             skeleton.in(language).files().forEach((name, text) -> add(module + name, text));
         }
         copy(
                 "pom.xml",
-                text -> StudentPom.withoutUnusedPlugins(withoutOtherModules(StudentText.withoutOmittedParts(text)))
+                text -> StudentPom.withoutUnusedPlugins(withoutOtherModules(
+                                StudentPom.withoutHostModule(StudentText.withoutOmittedParts(text))))
                         .replace("  </modules>", "    <module>" + Scenarios.NAME + "</module>\n  </modules>"));
     }
 
-    /** The names of the jars with the given code of {@code lab} and of the labs before it. */
+    /** The later labs get these libraries through lab 1. */
+    private String withHostLibraries(String lab, String pom) {
+        return lab.equals(Layer.RAFT.lab()) ? StudentPom.withLibrariesOf(read("grader/host/pom.xml"), pom) : pom;
+    }
+
+    /** The names of the jars with the given code of {@code lab}, of the labs before it, and of the host. */
     private List<String> jarsUpTo(String lab) {
         return files.keySet().stream()
-                .filter(name -> name.matches("grader/lib/lab[1-" + lab.substring("lab".length()) + "]-.*"))
+                .filter(name -> name.matches("grader/lib/(host|lab[1-" + lab.substring("lab".length()) + "])-.*"))
                 .map(name -> name.substring("grader/lib/".length()))
                 .toList();
     }
