@@ -98,7 +98,7 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
     @Override
     public Void visitIdentifier(IdentifierTree tree, Void unused) {
         String name = tree.getName().toString();
-        if (isUnknown()) {
+        if (isUnknown(name)) {
             renamedType(name)
                     .or(() -> parent() instanceof CaseTree ? renamedConstant(name) : Optional.empty())
                     .or(() -> renamedMember(typesInScope(), name))
@@ -125,7 +125,7 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
                 && withSupertypes(typeOf(qualifier))
                         .flatMap(type -> type.getEnclosedElements().stream())
                         .anyMatch(member -> member.getSimpleName().contentEquals(name));
-        if (isUnknown() && !isValidImport) {
+        if (isUnknown(name) && !isValidImport) {
             renamedType(name)
                     .or(() -> renamedMember(withSupertypes(typeOf(qualifier)), name))
                     .ifPresent(today -> addEdit(endOf(tree), name, today));
@@ -158,9 +158,10 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
         return task.getTypes().erasure(method.asType()).toString();
     }
 
-    private boolean isUnknown() {
+    private boolean isUnknown(String name) {
         Element element = trees.getElement(getCurrentPath());
         return element == null
+                || !element.getSimpleName().contentEquals(name)
                 || element.asType().getKind() == TypeKind.ERROR
                 || element.asType().getKind() == TypeKind.PACKAGE; // what it takes an unknown qualifier for
     }

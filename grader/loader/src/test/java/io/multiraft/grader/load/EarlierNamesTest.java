@@ -25,7 +25,7 @@ class EarlierNamesTest {
     @ParameterizedTest
     @CsvSource({
         "2123a002, SHARD, UNASSIGNED, NOBODY",
-        "2123a002, SHARD, PreviousOwnerRecord, OriginRecord",
+        "2123a002, SHARD, ExecutionResult, Answer",
         "2123a002, KV, proposeInternal, propose",
         "ebe42e8, KV, propose(?=\\(ByteString command. Consumer<Outcome>), proposeInternal",
         "ebe42e8, SHARD, Answer, ExecutionResult",
