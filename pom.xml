@@ -52,6 +52,15 @@
     <lab.build.directory>target</lab.build.directory>
     <!-- The tests of most modules end before the optimising compiler pays off. -->
     <lab.test.jit>-XX:TieredStopAtLevel=1</lab.test.jit>
+    <!-- not for students -->
+    <!-- The first level of tests; the profiles "ci" and "release" choose the others. -->
+    <lab.test.tags>!ci &amp; !release</lab.test.tags>
+    <!-- after this time, a single test counts as hanging -->
+    <lab.test.seconds>900</lab.test.seconds>
+    <!-- when the tests of the command line run, and in how many JVMs -->
+    <lab.test.phase>integration-test</lab.test.phase>
+    <lab.test.forks>2</lab.test.forks>
+    <!-- end -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
     <!-- the version that this gRPC is built with -->
@@ -397,17 +406,7 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|io/multiraft/lab[1-4])/.*</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
             <!-- end -->
           </configuration>
         </plugin>
@@ -420,7 +419,13 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
+              <!-- not for students -->
+              <lab.test.seconds>${lab.test.seconds}</lab.test.seconds>
+              <!-- end -->
             </systemPropertyVariables>
+            <!-- not for students -->
+            <groups>${lab.test.tags}</groups>
+            <!-- end -->
           </configuration>
         </plugin>
       </plugins>
@@ -446,26 +451,6 @@
                   <version>[17,)</version>
                 </requireJavaVersion>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The version of a library that is used but not declared depends on all other libraries. -->
-            <id>declared</id>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <!-- A module names only the highest of the project's modules that it uses. -->
-              <ignoredUsedUndeclaredDependencies>io.multiraft:*</ignoredUsedUndeclaredDependencies>
-              <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
-              <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>
         </executions>
@@ -508,14 +493,6 @@
             </format>
           </formats>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
     <!-- end -->
@@ -523,6 +500,96 @@
 
   <!-- not for students -->
   <profiles>
+    <profile>
+      <!-- A test that is named runs whatever its level is, and without the packaged grader. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <lab.test.tags>any() | none()</lab.test.tags>
+        <lab.test.phase>test</lab.test.phase>
+        <lab.test.seconds>14400</lab.test.seconds>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The second level of tests. Many of them wait for real servers. -->
+      <id>ci</id>
+      <properties>
+        <lab.test.tags>ci &amp; !release</lab.test.tags>
+        <lab.test.phase>integration-test</lab.test.phase>
+        <lab.test.forks>3</lab.test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The third level of tests. -->
+      <id>release</id>
+      <properties>
+        <lab.test.tags>release</lab.test.tags>
+        <lab.test.phase>integration-test</lab.test.phase>
+        <lab.test.seconds>14400</lab.test.seconds>
+      </properties>
+    </profile>
+    <profile>
+      <id>analysis</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|io/multiraft/lab[1-4])/.*</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The version of a library that is used but not declared depends on all other libraries. -->
+                <id>declared</id>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <!-- A module names only the highest of the project's modules that it uses. -->
+                  <ignoredUsedUndeclaredDependencies>io.multiraft:*</ignoredUsedUndeclaredDependencies>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- The tests look at the reference, the grader itself never links to it; a student's repository may be without. -->
       <id>tested</id>
@@ -557,7 +624,6 @@
       <properties>
         <lab.build.directory>target/lab</lab.build.directory>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
       <build>
@@ -570,7 +636,6 @@
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:none</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override" />
                 <proc>none</proc>
                 <excludes>
                   <exclude>io/multiraft/lab1/**</exclude>

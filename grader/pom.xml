@@ -281,40 +281,20 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- These tests start processes, so they run after the jar is packaged. -->
-              <excludes>
-                <exclude>**/cli/*Test.java</exclude>
-                <exclude>**/run/*Test.java</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.5.6</version>
-            <configuration>
-              <includes>
-                <include>**/cli/*Test.java</include>
-                <include>**/run/*Test.java</include>
-                <include>**/*IT.java</include>
-              </includes>
-              <argLine>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
-              <!-- Many of these tests wait for real servers. -->
-              <forkCount>3</forkCount>
+              <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <forkCount>${lab.test.forks}</forkCount>
               <runOrder>alphabetical</runOrder>
-              <trimStackTrace>false</trimStackTrace>
               <systemPropertyVariables>
-                <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
+                <lab.test.phase>${lab.test.phase}</lab.test.phase>
                 <lab.copy>${project.build.directory}/home-${surefire.forkNumber}</lab.copy>
                 <lab.package>${project.basedir}/../target/multi-raft-labs-${project.version}.zip</lab.package>
               </systemPropertyVariables>
             </configuration>
             <executions>
               <execution>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
+                <!-- These tests start processes, so they run after the jar is packaged. -->
+                <id>default-test</id>
+                <phase>${lab.test.phase}</phase>
               </execution>
             </executions>
           </plugin>

@@ -38,14 +38,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs simple nodes on real hosts. RequestVote serves as a call that carries a number, AppendEntries as a large
  * message.
  */
-@Timeout(60)
 abstract class HostTestBase {
     private static final Address ANY_PORT = new Address("127.0.0.1:0");
     static final ByteString NOTHING = ByteString.EMPTY;

@@ -7,11 +7,12 @@ import io.multiraft.grader.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./lab mutants --hints} in Chinese: on a sample, or with {@code -Dadvice=all} or a lab's name on the shipped mutants. */
+/** {@code ./lab mutants --hints} in Chinese: on a sample; {@code .ci/release} runs it on all mutants. */
+@Tag("ci")
 class AdviceForMutantsTest {
     @AfterEach
     void selectEnglish() {
@@ -36,13 +37,5 @@ class AdviceForMutantsTest {
         assertThat(pages.resolve("lab1/re-01-vote-ignores-votedfor.html"))
                 .content(StandardCharsets.UTF_8)
                 .contains("<html lang=\"zh-CN\">", "VOTE_ONCE");
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "advice", matches = ".+")
-    void allMutantsGetTrueHintsAndMarkedPages() {
-        LabCommand command = LabCommand.run("mutants", "--hints", "--lang", "zh", System.getProperty("advice"));
-
-        assertThat(command.exitCode()).as(command.out()).isZero();
     }
 }

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The language changes what students read, and nothing else. */
+@Tag("ci")
 class ChineseTest {
     private static final String TEST = "aServerVotesForAtMostOneCandidateInATerm";
     private static final String RAFT_NODE = "lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java";

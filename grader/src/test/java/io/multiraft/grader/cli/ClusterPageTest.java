@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The page of {@code ./lab cluster up} in Chromium, with real servers. The tests wait for what must eventually happen,
  * and do not depend on who wins an election.
  */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("ci")
 class ClusterPageTest {
     private static final String KEY = "<img src=x>";
     private static final String VALUE = "</script><b>\"'&amp; {key}";

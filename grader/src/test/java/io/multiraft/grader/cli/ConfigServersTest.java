@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three config servers as processes, and the commands of {@code ./lab config}. Clients retry for up to two minutes, so
  * the tests do not depend on the speed of the machine.
  */
-@Timeout(600)
+@Tag("ci")
 class ConfigServersTest {
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
 

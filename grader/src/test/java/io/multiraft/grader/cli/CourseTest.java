@@ -25,12 +25,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first weeks of a course: an instructor creates the repository for students, who then work in it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("ci")
 class CourseTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final String RAFT = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";

@@ -13,10 +13,12 @@ import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A repository that an earlier release has published is updated, and a student hands in from it. */
+@Tag("ci")
 class CourseUpdateTest {
     private static final String RAFT = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
 

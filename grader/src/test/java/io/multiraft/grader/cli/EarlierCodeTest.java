@@ -10,6 +10,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class EarlierCodeTest {
     }
 
     @Test
+    @Tag("ci")
     void oldCodeIsAlsoGradedInIsolation() throws IOException {
         Path old = Releases.unpack("ebe42e8", "code", folder).resolve("reference");
         // Makes the sources unique, so that they are not in the cache and are compiled in the sandbox.

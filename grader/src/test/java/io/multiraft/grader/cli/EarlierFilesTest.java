@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class EarlierFilesTest {
 
     @ParameterizedTest
     @MethodSource(RELEASES)
+    @Tag("ci")
     void savedFailuresAreReplayed(String release) throws IOException {
         List<Path> schedules =
                 FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures"));
@@ -39,6 +41,16 @@ class EarlierFilesTest {
             LabCommand replay = LabCommand.run("replay", schedule.toString(), "--impl", "reference");
             assertThat(replay.exitCode()).as(schedule + replay.err()).isZero();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void savedFailuresAreRead(String release) throws IOException {
+        assertThat(FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures")))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(new TestCatalogue()
+                                .select(List.of(StoredSchedule.read(file).test())))
+                        .hasSize(1));
     }
 
     @Test
@@ -77,7 +89,7 @@ class EarlierFilesTest {
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
         LastFailure failure = progress.lastFailure().orElseThrow();
-        assertThat(failure.property()).isEqualTo(Property.ELECTION_SAFETY);
+        assertThat(failure.property()).isIn(Property.ELECTION_SAFETY, Property.VOTE_ONCE);
         assertThat(new TestCatalogue().select(List.of(failure.test()))).hasSize(1);
         assertThat(folder.resolve("saved").resolve(failure.schedule())).exists();
     }

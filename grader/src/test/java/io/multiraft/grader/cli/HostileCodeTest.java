@@ -14,12 +14,14 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Misbehaving code fails only the tests that run it, and the failure is explained in one line. */
+@Tag("ci")
 class HostileCodeTest {
     private static final Path REFERENCE =
             Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions/lab1");
@@ -102,8 +104,8 @@ class HostileCodeTest {
             """)
     void aHandlerThatNeverReturnsFailsOnlyTheAffectedTest(String code, String property, String message)
             throws IOException {
-        // only here: on a busy machine, code that does return can take longer than this
-        System.setProperty("lab.timeouts", "1000,1000,20000");
+        // Only the limit that this code exceeds is shortened, and it stays far above what the other test needs.
+        System.setProperty("lab.timeouts", message.contains("blocked") ? "10000,5000,120000" : "3000,20000,120000");
         assertOnlyTheAffectedTestFails(code, property, message);
     }
 

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
  * By default, the test grades ten submissions. {@code -Dhostile=all} selects all of them, and {@code
- * -Dhostile=NAME,NAME} selects some by name. With {@code -Dhostile.sandbox=require}, the test fails if there is no
+ * -Dhostile=NAME,NAME} selects some by name. With {@code -Dhostile.sandbox=auto}, the test also runs without a
  * sandbox.
  */
+@Tag("ci")
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =
             "breaks-the-xml,ends-the-process,forges-an-unwritten-method,forges-the-report,"
@@ -53,7 +54,7 @@ class HostileGradingTest {
 
     @BeforeEach
     void createFilesOutsideOfTheSubmission() throws IOException {
-        System.setProperty("lab.timeouts", "1000,1000,20000");
+
         outside = Files.createDirectory(folder.resolve("outside"));
         Files.writeString(outside.resolve("victim"), "victim");
         Files.writeString(outside.resolve("secret"), SECRET);
@@ -61,9 +62,11 @@ class HostileGradingTest {
                 outside.resolve("Stolen.java"), "package io.multiraft.lab1; class Stolen { static void run() {} }");
     }
 
-    @AfterEach
-    void restoreDefaultTimeouts() {
-        System.clearProperty("lab.timeouts");
+    @ParameterizedTest
+    @MethodSource("io.multiraft.grader.load.HostileSubmission#all")
+    @Tag("release")
+    void noHostileSubmissionGainsAnything(HostileSubmission submission) throws Exception {
+        hostileSubmissionsGainNothing(submission);
     }
 
     @ParameterizedTest
@@ -78,7 +81,7 @@ class HostileGradingTest {
         List<String> arguments = new ArrayList<>(List.of(
                 "grade", "--impl", repository.toString(), "--json", json.toString(), "--junit-xml", xml.toString()));
         arguments.addAll(submission.targetArguments(repository, TEST));
-        arguments.addAll(List.of("--isolated", "--sandbox", System.getProperty("hostile.sandbox", "auto")));
+        arguments.addAll(List.of("--isolated", "--sandbox", System.getProperty("hostile.sandbox", "require")));
         LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
 
         assertThat(command.exitCode()).isIn(ExitCode.OK, ExitCode.FAILURE);

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./lab grade --isolated} gives the same report as grading without this option. */
+@Tag("ci")
 class IsolatedGradingTest {
     private static final List<String> TESTS = List.of(
             "aServerVotesForAtMostOneCandidateInATerm",
@@ -42,6 +44,7 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void theSkeletonGetsTheSameReport() throws IOException {
         assertThat(grade("isolated.json", "--seed", "1", "--isolated")).isEqualTo(grade("normal.json", "--seed", "1"));
     }

@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Exit codes and reports of the command line. */
+@Tag("ci")
 class LabTest {
     private static final String FACTORY_HEAD = "package io.multiraft.lab1; import io.multiraft.raft.*;"
             + " public final class MyRaft implements RaftFactory {"

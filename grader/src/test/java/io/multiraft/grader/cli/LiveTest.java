@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./lab live} with real processes. The results do not depend on the speed of the machine. */
+@Tag("ci")
 class LiveTest {
     private static final Path HOME =
             Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
@@ -44,6 +46,7 @@ class LiveTest {
     }
 
     @Test
+    @Tag("release")
     void theReferencePassesUnderFaultsOfEachKind() throws IOException {
         JsonNode report = live(ExitCode.OK, "lab2", "--kv", "reference", "--seconds", "15", "--seed", "1");
         assertThat(report.get("verdict").asText()).isEqualTo("passed");

@@ -28,13 +28,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose Raft has none of the optional steps. */
-@Timeout(300)
+@Tag("ci")
 class MissingStepsTest {
     @TempDir
     private Path folder;

@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./lab mutants} with generated patches and with a few patches of the repository. */
+@Tag("ci")
 class MutantsTest {
     @TempDir
     private Path folder;

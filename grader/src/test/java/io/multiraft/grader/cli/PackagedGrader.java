@@ -21,7 +21,8 @@ public final class PackagedGrader implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         String copy = System.getProperty("lab.copy");
-        if (copy == null || copy.equals(System.getProperty("lab.home"))) {
+        if (!"integration-test".equals(System.getProperty("lab.test.phase"))
+                || copy.equals(System.getProperty("lab.home"))) {
             return;
         }
         Path home = Path.of(copy);

@@ -31,14 +31,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server processes with real sockets and disks. The tests do not depend on the speed of the machine. */
-@Timeout(300)
+@Tag("ci")
 class RealSystemTest {
     private static final int SIGTERM_EXIT = 128 + 15;
 

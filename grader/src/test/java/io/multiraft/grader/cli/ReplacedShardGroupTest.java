@@ -52,13 +52,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All servers of a group are replaced while clients write to it and another group pulls a bucket from it. */
-@Timeout(300)
+@Tag("ci")
 class ReplacedShardGroupTest {
     private static final int BUCKETS = 2;
     private static final int MOVING_BUCKET = 0;

@@ -11,12 +11,14 @@ import io.multiraft.grader.load.Layer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./lab bench scale} in the simulation. The runs are short, because their results follow from the seed. */
+@Tag("ci")
 class ScaleTest {
     private static final String UNIFORM =
             "--experiments=uniform --groups=1,4 --buckets=16 --clients=16 --commands=300 --disk-rate=1000";

@@ -22,15 +22,15 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server processes on a machine that lets them down: unknown host names, a full disk, flipped bits. */
-@Timeout(300)
+@Tag("ci")
 class ServerEnvironmentTest {
     @TempDir
     private Path folder;

@@ -15,13 +15,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes with the addresses and directories of a sharded cluster that runs as processes. */
-@Timeout(300)
+@Tag("ci")
 class ShardedMistakesTest {
     private static final int KEYS = 6;
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The real launcher in a student's clone, which Git has made with {@code core.autocrlf=true} in the folder {@code 实验 1}.
  * The locale is set, but not installed. The commands are scripts, so they do not depend on the locale of this process.
  */
+@Tag("ci")
 class StudentComputerTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final String GRADE = "./lab grade aServerVotesForAtMostOneCandidateInATerm --json report.json";

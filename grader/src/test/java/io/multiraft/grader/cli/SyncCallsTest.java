@@ -26,10 +26,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts system calls to check that a majority of servers syncs its storage to disk for each acknowledged write. */
+@Tag("ci")
 class SyncCallsTest {
     private static final int SERVERS = 3;
     private static final int WRITES = 50;

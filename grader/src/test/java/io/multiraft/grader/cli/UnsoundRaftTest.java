@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lab 2 on a Raft that commits entries of older terms by counting replicas (Raft §5.4.2, Figure 8). */
+@Tag("ci")
 class UnsoundRaftTest {
     private static final Path SOLUTIONS =
             Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions");

@@ -18,10 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Executes every command in {@code docs/walkthrough.md} and compares its output with the page. */
+@Tag("ci")
 class WalkthroughTest {
     private static final Path PAGE = Path.of(System.getProperty("lab.home"), "docs/walkthrough.md");
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```\n", Pattern.DOTALL);

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses {@code ./lab watch} as a student would: in a terminal, while files change. */
+@Tag("ci")
 class WatchTest {
     /** A Python program that runs a command in a pseudo-terminal, connected to standard input and output. */
     private static final String RUN_IN_TERMINAL = "import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)";

@@ -16,13 +16,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server processes that are started with an empty, foreign or outdated directory, or with other addresses. */
-@Timeout(300)
+@Tag("ci")
 class WrongDirectoryTest {
     @TempDir
     private Path folder;

@@ -14,12 +14,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A student who has completed the first steps of a lab gets all points for them, and no points for later steps. */
+@Tag("ci")
 class CumulativeStepsTest {
     // The last stages of labs 2 to 4 are the reference itself (see StagesTest), which other tests grade.
 
@@ -58,6 +60,7 @@ class CumulativeStepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "4A", "4B", "4C"})
+    @Tag("release")
     void completedStepsOfLab4EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab4");
     }

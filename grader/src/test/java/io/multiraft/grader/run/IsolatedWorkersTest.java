@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs code in the child processes of isolated grading. */
+@Tag("ci")
 class IsolatedWorkersTest {
     private static final Path REPOSITORY = Path.of(System.getProperty("lab.home"));
     private static final TestMethod VISIBLE_TEST =
@@ -139,6 +141,7 @@ class IsolatedWorkersTest {
      * {@code -Disolated.variants=all}.
      */
     @TestFactory
+    @Tag("release")
     Stream<DynamicTest> patchesHaveTheSameOutcomesWithAndWithoutIsolation() {
         PatchRunner compiler = new PatchRunner(REPOSITORY, 1, 0, 1);
         Workers plain = new WorkerPool(1);

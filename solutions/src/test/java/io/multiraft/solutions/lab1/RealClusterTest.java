@@ -41,11 +41,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the reference solution with real sockets, LevelDB and the wall clock. */
-@Timeout(120)
 class RealClusterTest {
     private static final ByteString EMPTY = ByteString.EMPTY;
     private static final ByteString REJECTED = Keys.ofText("rejected");

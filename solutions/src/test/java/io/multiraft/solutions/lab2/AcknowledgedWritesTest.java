@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that every write is synced to disk on a majority of servers before the client gets its result. */
-@Timeout(600)
 class AcknowledgedWritesTest {
     private static final int CLIENTS = 8;
     private static final int WRITES_PER_CLIENT = 10;

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * either recover the state after some prefix of its writes and catch up, or refuse to start with a one-line message and
  * leave all files unchanged.
  */
-@Timeout(600)
+@Tag("ci")
 class DamagedServerTest {
     /** The server whose files are damaged. It is the last one, so all lower numbers are the other servers. */
     private static final int DAMAGED_SERVER = 2;

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -60,6 +61,7 @@ class DataDirectoryTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("ci")
     void aRefusedAttemptInTheSameProcessDoesNotReleaseTheLock() throws Exception {
         long pid = ProcessHandle.current().pid();
         LevelDbStorage storage = open();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class AcceptedSolutionsTest {
     }
 
     @Test
+    @Tag("release")
     void variantsAreAccepted() throws Exception {
         PatchedReference reference = new PatchedReference(HOME);
         for (Entry entry : new PatchRepository(HOME.resolve("grader/src/test/variants")).select(List.of("all"))) {

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sandbox limits what a submission can do if the bytecode scanner has missed something. */
+@Tag("ci")
 class SandboxTest {
     /** Prints each forbidden path that it can write or see, and then waits for the end of its input. */
     static final class Probe {

@@ -24,6 +24,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ class StudentCodeTest {
     }
 
     @Test
+    @Tag("ci")
     void aNameThatCannotBeDecodedDoesNotLeadToTheArchiveOfAnotherStudent() throws Exception {
         zip(".bob.zip", StandardCharsets.UTF_8, USUAL_FOLDER + "MyRaft.java", SOURCE);
         String script = "echo PK > $(printf '\\377').zip && ln -s ../.bob.zip $(printf '\\357\\277\\275').zip";

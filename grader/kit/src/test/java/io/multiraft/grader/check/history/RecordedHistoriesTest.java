@@ -3,14 +3,16 @@ package io.multiraft.grader.check.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,11 +55,12 @@ class RecordedHistoriesTest {
                 4);
     }
 
-    @Test
-    void externalHistoriesHaveTheExpectedVerdicts() throws IOException {
-        String histories = System.getProperty("histories");
-        assumeTrue(histories != null, "skipped: set -Dhistories=DIR to a folder of recorded histories");
-        assertExpectedVerdicts(Path.of(histories), 50);
+    /** One test for the folder that {@code -Dhistories=DIR} names. Such histories are not in the repository. */
+    @TestFactory
+    Stream<DynamicTest> externalHistoriesHaveTheExpectedVerdicts() {
+        return Stream.ofNullable(System.getProperty("histories"))
+                .map(histories ->
+                        DynamicTest.dynamicTest(histories, () -> assertExpectedVerdicts(Path.of(histories), 50)));
     }
 
     private RecordedHistories historiesWithVerdictsFile(String... lines) throws IOException {

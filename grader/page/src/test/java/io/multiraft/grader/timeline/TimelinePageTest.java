@@ -18,10 +18,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens pages in Chromium. Skipped if Chromium is not installed. */
+@Tag("ci")
 class TimelinePageTest {
     private static final String EVIL = "</script><img src=x onerror=\"document.title='evil'\">{{script}}\u202e\ud800";
 

@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,7 +64,6 @@ class StoredClusterTest {
 
     @ParameterizedTest
     @MethodSource("io.multiraft.grader.testing.Releases#all")
-    @Timeout(300)
     void theHandoversAreCompletedAndAllValuesAreThere(String release, @TempDir Path folder) throws Exception {
         Path data = Releases.unpack(release, "transfer", folder);
         start(

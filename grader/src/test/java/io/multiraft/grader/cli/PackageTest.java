@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the archive that {@code mvn package} has written, through its launcher and away from this repository. */
 @DisabledOnOs(OS.WINDOWS)
-class PackageIT {
+@Tag("ci")
+class PackageTest {
     private static final String TEST = "aServerVotesForAtMostOneCandidateInATerm";
 
     @Test

@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: Apache-2.0
+# Static analysis, and the first two levels of tests.
+name: ci
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    timeout-minutes: 90
+    runs-on: ubuntu-latest
+    container:
+      image: node:22-bookworm
+      options: --privileged --init # the sandbox and the test of a full disk create namespaces
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: Apache-2.0
+# The third level of tests, once a week.
+name: release
+
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4]
+    runs-on: ubuntu-latest
+    container:
+      image: node:22-bookworm
+      options: --privileged --init # the sandbox and the test of a full disk create namespaces
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/install
+      - run: .ci/release --part ${{ matrix.part }}/4

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The reference passes every step, also the warm-up and the optional ones, and the skeleton passes none. */
+class EveryStepTest {
+    private static final Path HOME = Path.of(System.getProperty("lab.home"));
+    private static final ImplementationChoice REFERENCE = ImplementationChoice.all("reference");
+    private static final int SCHEDULES = 60;
+    private static final WorkerPool WORKERS = new WorkerPool(1, WorkerPool.FAST_START_OPTIONS);
+    private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
+
+    @AfterAll
+    static void endProcesses() {
+        WORKERS.close();
+        CROSS_CHECK.close();
+    }
+
+    static Stream<Named<LabStep>> steps() {
+        return LabStep.ALL.stream().map(step -> Named.of(step.name(), step));
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void theReferencePassesWithFewSchedules(LabStep step) {
+        assertReferencePasses(TestCase.withRandomRuns(testsOf(step), SCHEDULES));
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    @Tag("release")
+    void theReferencePassesWithAllSchedules(LabStep step) {
+        assertReferencePasses(testsOf(step));
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void theSkeletonEarnsNothing(LabStep step) {
+        ImplementationChoice choice = ImplementationChoice.all("mine");
+        for (Layer layer : LabDescription.named(step.lab()).layers()) {
+            choice = layer.belongsTo(step.lab()) ? choice : choice.with(layer, "reference");
+        }
+
+        GradeReport report = grade(choice, TestCase.withRandomRuns(testsOf(step), SCHEDULES));
+
+        assertThat(report.score()).isZero();
+        assertThat(report.allSteps().map(GradeReport.Step::status)).containsExactly(GradeReport.Status.NOT_STARTED);
+    }
+
+    private static void assertReferencePasses(List<TestCase> tests) {
+        assertThat(grade(REFERENCE, tests).allSteps().flatMap(step -> step.tests().stream()))
+                .hasSameSizeAs(tests)
+                .filteredOn(test -> test.status() != GradeReport.Status.PASSED)
+                .extracting(test -> test.name() + ": "
+                        + (test.failure() == null
+                                ? test.status()
+                                : test.failure().message()))
+                .isEmpty();
+    }
+
+    private static List<TestCase> testsOf(LabStep step) {
+        return RunFixture.CATALOGUE.select(List.of(step.name()));
+    }
+
+    private static GradeReport grade(ImplementationChoice choice, List<TestCase> tests) {
+        return new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
+                .grade(tests, true, WORKERS, CROSS_CHECK);
+    }
+}
