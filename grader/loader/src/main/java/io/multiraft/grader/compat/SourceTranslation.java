@@ -125,7 +125,13 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
                 && withSupertypes(typeOf(qualifier))
                         .flatMap(type -> type.getEnclosedElements().stream())
                         .anyMatch(member -> member.getSimpleName().contentEquals(name));
-        if (isUnknown(name) && !isValidImport) {
+        // A method reference may find today's method of that name, which then does not fit.
+        boolean isMisfit = tree instanceof MemberReferenceTree
+                && api.members.containsValue(name)
+                && Stream.of(tree, parent())
+                        .map(this::typeOf)
+                        .anyMatch(type -> type != null && type.getKind() == TypeKind.ERROR);
+        if ((isUnknown(name) || isMisfit) && !isValidImport) {
             renamedType(name)
                     .or(() -> renamedMember(withSupertypes(typeOf(qualifier)), name))
                     .ifPresent(today -> addEdit(endOf(tree), name, today));

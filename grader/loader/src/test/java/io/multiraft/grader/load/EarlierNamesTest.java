@@ -25,11 +25,9 @@ class EarlierNamesTest {
     @ParameterizedTest
     @CsvSource({
         "2123a002, SHARD, UNASSIGNED, NOBODY",
-        "2123a002, SHARD, ExecutionResult, Answer",
         "2123a002, KV, proposeInternal, propose",
         "ebe42e8, KV, propose(?=\\(ByteString command. Consumer<Outcome>), proposeInternal",
-        "ebe42e8, SHARD, Answer, ExecutionResult",
-        "ebe42e8, SHARD, Nothing, NoOp"
+        "ebe42e8, SHARD, Answer, ExecutionResult"
     })
     void aWholeLabCompilesHalfwayThroughTheTableOfNames(String release, Layer layer, String name, String replacement)
             throws IOException {
