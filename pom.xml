@@ -57,9 +57,10 @@
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
     <!-- after this time, a single test counts as hanging -->
     <lab.test.seconds>900</lab.test.seconds>
-    <!-- when the tests of the command line run, and in how many JVMs -->
+    <!-- when the tests of the command line run -->
     <lab.test.phase>integration-test</lab.test.phase>
-    <lab.test.forks>2</lab.test.forks>
+    <!-- the number of JVMs for the tests of a module -->
+    <lab.test.forks>1</lab.test.forks>
     <!-- end -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
@@ -425,6 +426,7 @@
             </systemPropertyVariables>
             <!-- not for students -->
             <groups>${lab.test.tags}</groups>
+            <forkCount>${lab.test.forks}</forkCount>
             <!-- end -->
           </configuration>
         </plugin>
@@ -516,12 +518,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The second level of tests. Many of them wait for real servers. -->
+      <!-- The second level of tests. -->
       <id>ci</id>
       <properties>
         <lab.test.tags>ci &amp; !release</lab.test.tags>
         <lab.test.phase>integration-test</lab.test.phase>
-        <lab.test.forks>3</lab.test.forks>
       </properties>
     </profile>
     <profile>

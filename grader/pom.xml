@@ -11,6 +11,10 @@
   <artifactId>grader</artifactId>
   <name>Grader: command line</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
@@ -207,6 +211,13 @@
 
   <profiles>
     <profile>
+      <id>ci</id>
+      <properties>
+        <!-- Many of these tests wait for real servers. -->
+        <lab.test.forks>3</lab.test.forks>
+      </properties>
+    </profile>
+    <profile>
       <id>tested</id>
       <activation>
         <file>
@@ -282,7 +293,6 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
-              <forkCount>${lab.test.forks}</forkCount>
               <runOrder>alphabetical</runOrder>
               <systemPropertyVariables>
                 <lab.test.phase>${lab.test.phase}</lab.test.phase>

@@ -43,6 +43,7 @@ class EarlierCodeTest {
     }
 
     @Test
+    @Tag("ci")
     void oldAndNewApplicationsWorkWithOldAndNewServices() throws IOException {
         String old =
                 Releases.unpack("ebe42e8", "code", folder).resolve("reference").toString();

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks which hostile submissions the grader refuses before they run. No submission is run. */
+@Tag("ci")
 class HostileSubmissionsTest {
     /** Two small classes in place of the reference, because they compile much faster. */
     private static final Map<String, String> BASE = Map.of("RaftNode.java", """

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EveryStepTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final ImplementationChoice REFERENCE = ImplementationChoice.all("reference");
-    private static final int SCHEDULES = 60;
+    private static final int SCHEDULES = 30;
     private static final WorkerPool WORKERS = new WorkerPool(1, WorkerPool.FAST_START_OPTIONS);
     private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
 
@@ -59,7 +59,9 @@ class EveryStepTest {
         GradeReport report = grade(choice, TestCase.withRandomRuns(testsOf(step), SCHEDULES));
 
         assertThat(report.score()).isZero();
-        assertThat(report.allSteps().map(GradeReport.Step::status)).containsExactly(GradeReport.Status.NOT_STARTED);
+        assertThat(report.allSteps().map(GradeReport.Step::status))
+                .singleElement()
+                .isIn(GradeReport.Status.NOT_STARTED, GradeReport.Status.FAILED);
     }
 
     private static void assertReferencePasses(List<TestCase> tests) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -189,8 +190,19 @@ class MemberTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void noClusterAdmitsTwoDirectoriesAtOneAddress(int size) {
+        assertOneDirectoryForEachAddress(size, 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    @Tag("release")
+    void noClusterAdmitsTwoDirectoriesAtOneAddressInManyRuns(int size) {
+        assertOneDirectoryForEachAddress(size, 1_000);
+    }
+
+    private void assertOneDirectoryForEachAddress(int size, int runs) {
         int lateAdmissions = 0;
-        for (int seed = 0; seed < 1_000; seed++) {
+        for (int seed = 0; seed < runs; seed++) {
             List<Identity> admitted = runWithFaults(size, seed, 8).admissions;
             lateAdmissions += admitted.size() > size / 2 + 1 ? 1 : 0;
             for (Identity one : admitted) {
@@ -201,7 +213,7 @@ class MemberTest {
                 }
             }
         }
-        assertThat(lateAdmissions).isGreaterThan(100);
+        assertThat(lateAdmissions).isGreaterThan(runs * 100 / 1_000);
     }
 
     private static SimulatedGroup runWithFaults(int size, int seed, int wipePercent) {

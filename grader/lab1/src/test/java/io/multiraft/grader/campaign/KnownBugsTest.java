@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class KnownBugsTest {
     private Path folder;
 
     @Test
+    @Tag("release")
     void theReferenceViolatesNothing() {
         for (RaftProfile profile : RaftProfile.values()) {
             assertThat(firstViolation(profile, referenceWithBug("Quorum.java", "", "")))

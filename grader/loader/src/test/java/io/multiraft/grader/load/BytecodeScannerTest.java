@@ -24,7 +24,7 @@ class BytecodeScannerTest {
         Files.writeString(source, "import java.util.*;\nclass A {\n" + members + "\n}\n");
         Path classes = Files.createDirectories(folder.resolve("classes"));
         int result = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-g", "-nowarn", "-d", classes.toString(), source.toString());
+                .run(null, null, null, "-g", "-nowarn", "-proc:none", "-d", classes.toString(), source.toString());
         assertThat(result).isZero();
         return BytecodeScanner.scan(classes, "");
     }

@@ -10,9 +10,11 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Correct variants pass runs with situations that only few seeds produce. */
+@Tag("ci")
 class RareRunsTest {
     private static final Path HOME = PatchFixture.home();
 

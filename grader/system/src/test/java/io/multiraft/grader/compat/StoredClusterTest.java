@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ class StoredClusterTest {
     private final List<Server> servers = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<ShardKvServiceBlockingStub> groups = new ArrayList<>();
+    private final List<CompletableFuture<?>> starts = new ArrayList<>();
     private long sequence;
 
     @AfterEach
@@ -74,6 +76,7 @@ class StoredClusterTest {
             startGroup(gid, data);
         }
 
+        starts.forEach(CompletableFuture::join); // each waits for former peers, so they wait together
         while (!groups.stream().allMatch(StoredClusterTest::hasCompletedAllHandovers)) {
             Thread.sleep(50); // real servers
         }
@@ -106,7 +109,7 @@ class StoredClusterTest {
         Routes anyPort = new Routes(Optional.of(new Address("127.0.0.1:0")), routes);
         Server server = Server.open(definition, data, anyPort, HostListener.SILENT, notice -> {});
         servers.add(server);
-        server.start().join();
+        starts.add(server.start());
         routes.put(definition.address(), server.listenAddress());
         return server.listenAddress();
     }
