@@ -22,6 +22,7 @@ import io.multiraft.grader.mutants.generated.GeneratedMutants;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Quantity;
+import io.multiraft.grader.report.StorySize;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -201,6 +202,10 @@ final class MutantsCommand extends Subcommand {
         String summary = "killed " + report.count(HintEvaluation.Result::killed) + "/" + entries.size()
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
                 + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page);
+        report.byLab()
+                .forEach((lab, results) ->
+                        printLine(lab + ": short first failures " + results.count(HintEvaluation.Result::hasShortStory)
+                                + "/" + results.hints().size()));
         long english = report.count(result -> !result.english().isEmpty());
         finish(report, startNanos, summary + (EnglishPhrases.areUnwanted() ? "; with English " + english : ""));
         return report.meetsGoal() ? ExitCode.OK : ExitCode.FAILURE;
@@ -224,6 +229,11 @@ final class MutantsCommand extends Subcommand {
                 result.rules(),
                 hint,
                 result.killed() ? "" : "; NOT KILLED"));
+        StorySize size = result.size();
+        if (size != null && !size.isShort()) {
+            printLine("      long: " + size.events() + " events, " + size.words() + " words"
+                    + (size.largeNumbers() ? ", large numbers" : ""));
+        }
         result.english().forEach(phrase -> printLine("      English: " + phrase));
     }
 

@@ -29,6 +29,13 @@ public record Situation(Map<String, Object> values) {
         return (T) value;
     }
 
+    /** A copy with all values of {@code other}. */
+    public Situation with(Situation other) {
+        Map<String, Object> changed = new TreeMap<>(values);
+        changed.putAll(other.values);
+        return new Situation(changed);
+    }
+
     /** A copy in which {@code dimension} has this value. */
     public <T> Situation with(Dimension<T> dimension, T value) {
         Map<String, Object> changed = new TreeMap<>(values);

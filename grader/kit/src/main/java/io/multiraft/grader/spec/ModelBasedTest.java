@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,8 @@ import java.util.function.Consumer;
  */
 public abstract class ModelBasedTest<S> {
     private final List<Text> transcript = new ArrayList<>();
+    private final List<String> parts = new ArrayList<>();
+    private Set<String> skippedParts = Set.of();
 
     /**
      * Executes the steps, and compares the code under test with its specification.
@@ -26,6 +29,34 @@ public abstract class ModelBasedTest<S> {
      * @throws io.multiraft.grader.check.Violation if they differ
      */
     public abstract void execute(List<S> steps);
+
+    /**
+     * Runs a fixed part of the test, unless a failure is being shrunk and does not need it. Correct code must pass all
+     * later checks without this part.
+     */
+    protected final void optionally(String name, Runnable part) {
+        String id = name + "#"
+                + parts.stream()
+                        .filter(earlier -> earlier.startsWith(name + "#"))
+                        .count();
+        parts.add(id);
+        if (!skippedParts.contains(id)) {
+            part.run();
+        }
+    }
+
+    final void skip(Set<String> ids) {
+        skippedParts = ids;
+    }
+
+    final List<String> executedParts() {
+        return parts.stream().filter(id -> !skippedParts.contains(id)).toList();
+    }
+
+    /** How the {@link #sentences} become a story if the test fails. */
+    protected Folding folding() {
+        return Folding.NONE;
+    }
 
     /** What has happened so far: a sentence for each step that had an effect. The list may be changed. */
     public final List<Text> sentences() {

@@ -1,109 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.TodoException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A random sequence of steps for a {@link ModelBasedTest}. If the test fails, a shorter sequence is reported that fails
- * in the same way.
+ * A random sequence of steps for a {@link ModelBasedTest}. If the test fails, a shorter sequence with plainer values is
+ * reported that fails in the same way.
  *
  * @param <S> the type of a step
  */
 public final class RandomSteps<S> {
-    /** Limits the time for shrinking to about a second. */
-    private static final long MAX_SHRINKING_EVENTS = 200_000;
+    /** The key of a line after the events of a story, which is not an event itself. */
+    public static final String REMARK = "spec.remark";
 
-    /** What a step costs if there is no simulation that counts events. */
-    private static final long EVENTS_PER_STEP = 10;
-
-    private final List<S> steps;
-    private final Supplier<ModelBasedTest<S>> newTest;
-    private long events;
+    private final TestInput<S> input;
+    private final List<PlainValues<?>> plainValues;
+    private final Function<Situation, ModelBasedTest<S>> newTest;
+    private List<TestInput<S>> examples = List.of();
 
     /** Wraps {@code steps}; {@code newTest} creates a fresh test for each execution. */
     public RandomSteps(List<S> steps, Supplier<ModelBasedTest<S>> newTest) {
-        this.steps = steps;
+        this(steps, Situation.EMPTY, List.of(), ignored -> newTest.get());
+    }
+
+    /** Like the constructor above, for a test whose {@code situation} may get {@code plainValues} if it fails. */
+    public RandomSteps(
+            List<S> steps,
+            Situation situation,
+            List<PlainValues<?>> plainValues,
+            Function<Situation, ModelBasedTest<S>> newTest) {
+        this.input = new TestInput<>(situation, steps, Set.of());
+        this.plainValues = plainValues;
         this.newTest = newTest;
     }
 
     /**
-     * Executes the steps. If they fail, removes as many steps as possible, executes the remaining ones again, and
-     * throws their failure. A {@link TodoException} is rethrown at once, without shrinking.
+     * Sets inputs whose last step shows what a well-known bug does to clients. They run only after the random steps have
+     * failed, which often happens at the first symptom, before any harm is done.
+     */
+    RandomSteps<S> withExamples(List<TestInput<S>> newExamples) {
+        examples = newExamples;
+        return this;
+    }
+
+    /**
+     * Executes the steps. If they fail, shrinks them, executes the result again, and throws its failure. A {@link
+     * io.multiraft.node.TodoException} is rethrown at once, without shrinking.
      *
      * @param onStart is called with the test before the first execution and before the last one
      * @param onlyReported whether to call {@code onStart} only for the last execution, which the report describes
      */
     public void execute(Consumer<ModelBasedTest<S>> onStart, boolean onlyReported) {
-        List<S> shortest = steps;
-        Optional<RuntimeException> failure = execute(steps, onlyReported ? ignored -> {} : onStart);
-        if (failure.isPresent()) {
-            shortest = shrink(steps, failure.get());
+        TestExecution<S> first = execute(input, onlyReported ? ignored -> {} : onStart);
+        if (first.hasPassed()) {
+            if (onlyReported) {
+                throwIfFailed(execute(input, onStart), List.of());
+            }
+            return;
         }
-        if (failure.isPresent() || onlyReported) {
-            execute(shortest, onStart).ifPresent(reported -> {
-                throw reported;
-            });
+        RuntimeException failure = first.failure().orElseThrow();
+        if (first.reachedUnwrittenCode()) {
+            throw failure;
         }
-        if (failure.isPresent()) {
-            throw new Violation(
-                    Property.DETERMINISM,
-                    Text.of("spec.fails-sometimes", failure.get().getMessage()));
-        }
+        exampleFor(first).ifPresent(example -> throwIfFailed(execute(example, onStart), List.of()));
+        StepShrinker<S> shrinker = new StepShrinker<>(first, plainValues, this::execute);
+        TestInput<S> smallest = shrinker.shrink();
+        List<Text> valuesThatPass = shrinker.valuesThatPass();
+        throwIfFailed(execute(smallest, onStart), valuesThatPass);
+        throw new Violation(Property.DETERMINISM, Text.of("spec.fails-sometimes", failure.getMessage()));
     }
 
-    private Optional<RuntimeException> execute(List<S> candidate, Consumer<ModelBasedTest<S>> onStart) {
-        ModelBasedTest<S> test = newTest.get();
+    TestExecution<S> execute(TestInput<S> candidate) {
+        return execute(candidate, ignored -> {});
+    }
+
+    private TestExecution<S> execute(TestInput<S> candidate, Consumer<ModelBasedTest<S>> onStart) {
+        ModelBasedTest<S> test = newTest.apply(candidate.situation());
         onStart.accept(test);
-        try {
-            test.execute(candidate);
-            return Optional.empty();
-        } catch (RuntimeException e) {
-            if (e instanceof TodoException || e.getCause() instanceof TodoException) {
-                throw e;
-            }
-            return Optional.of(e);
-        } finally {
-            events += test.simulation().map(Simulation::eventCount).orElse(candidate.size() * EVENTS_PER_STEP);
-        }
+        return TestExecution.of(candidate, test);
     }
 
-    private static boolean isSame(RuntimeException failure, RuntimeException other) {
-        return failure instanceof Violation violation
-                ? other instanceof Violation found && found.property() == violation.property()
-                : failure.getClass() == other.getClass();
+    private Optional<TestInput<S>> exampleFor(TestExecution<S> failed) {
+        return examples.stream()
+                .filter(example -> execute(example).showsHarmOf(failed)
+                        && execute(example.without(example.steps().size() - 1, 1))
+                                .hasPassed())
+                .findFirst();
     }
 
-    /** Removes steps, first many at a time, as long as the remaining ones still fail in the same way. */
-    private List<S> shrink(List<S> failing, RuntimeException failure) {
-        List<S> smallest = failing;
-        events = 0;
-        int size = Math.max(1, failing.size() / 2);
-        while (size > 0) {
-            List<S> before = smallest;
-            int from = 0;
-            while (from < smallest.size() && events < MAX_SHRINKING_EVENTS) {
-                List<S> candidate = new ArrayList<>(smallest);
-                candidate.subList(from, Math.min(from + size, smallest.size())).clear();
-                if (execute(candidate, ignored -> {})
-                        .filter(other -> isSame(failure, other))
-                        .isPresent()) {
-                    smallest = candidate;
-                } else {
-                    from += size;
-                }
+    private void throwIfFailed(TestExecution<S> reported, List<Text> valuesThatPass) {
+        reported.failure().ifPresent(failure -> {
+            List<Text> story = reported.story();
+            List<Text> sentences = reported.test().sentences();
+            sentences.clear();
+            sentences.addAll(story);
+            if (!valuesThatPass.isEmpty()) {
+                sentences.add(
+                        Text.of(REMARK, Text.of("spec.values-matter", Text.join("text.join.or", valuesThatPass))));
             }
-            boolean repeat = size == 1 && smallest.size() < before.size() && events < MAX_SHRINKING_EVENTS;
-            size = repeat ? 1 : size / 2;
-        }
-        return smallest;
+            throw failure;
+        });
+    }
+
+    TestInput<S> input() {
+        return input;
+    }
+
+    List<PlainValues<?>> plainValues() {
+        return plainValues;
     }
 }

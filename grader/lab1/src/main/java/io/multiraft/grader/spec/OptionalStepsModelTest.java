@@ -80,6 +80,11 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     }
 
     @Override
+    protected Folding folding() {
+        return Folding.NONE.withResults("raft-optional.grants").withIntroductions("raft-optional.group-begins");
+    }
+
+    @Override
     public Optional<Simulation> simulation() {
         return Optional.of(simulation);
     }

@@ -57,9 +57,9 @@ record RaftFinalChecks(
             test.restart(false);
             requestSecondVote();
         } else if (n1.role() == Role.LEADER) {
-            examineLeader(extras);
+            test.optionally("leader", () -> examineLeader(extras));
         } else if (extras.electionTimer()) {
-            test.waitFor(Wait.LONGEST);
+            test.optionally("timeout", () -> test.waitFor(Wait.LONGEST));
         }
         completeLog();
         if (!isLeader()) {

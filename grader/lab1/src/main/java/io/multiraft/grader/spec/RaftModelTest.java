@@ -47,6 +47,16 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final int MAX_COMMAND_BYTES = 2_000;
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
+    private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
+            PlainValues.of(RaftDimensions.SERVERS, 3).called("spec.three-servers"),
+            PlainValues.of(RaftDimensions.HEARTBEAT_MILLIS, USUAL_HEARTBEAT_MILLIS),
+            PlainValues.lowest(RaftDimensions.COMMAND_BYTES).called("spec.short-commands"),
+            PlainValues.of(RaftDimensions.BINARY, false).called("spec.text-commands"),
+            PlainValues.of(RaftDimensions.PAYLOAD_BYTES, 512 << 10).called("spec.large-messages"),
+            PlainValues.of(RaftDimensions.BATCHES, false).called("spec.no-batches"),
+            PlainValues.of(RaftDimensions.ENTRIES_PER_COMPACTION, 0).called("spec.no-compaction"),
+            PlainValues.of(RaftDimensions.CALLBACKS, false).called("spec.no-callbacks"));
+
     private final RaftFactory factory;
     private final Simulation simulation;
     private final RaftConfig config;
@@ -101,7 +111,16 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         Situation situation = profile.dimensions().draw(seed);
         return new RandomSteps<>(
                 new RaftStepGenerator(profile, seed).drawSteps(situation),
-                () -> new RaftModelTest(profile, factory, seed, situation));
+                situation,
+                PLAIN_VALUES,
+                plainer -> new RaftModelTest(profile, factory, seed, plainer));
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE
+                .withResults("raft-spec.new-role", "raft-spec.now-leader")
+                .withIntroductions("raft-spec.final-checks");
     }
 
     @Override

@@ -20,18 +20,24 @@ sealed interface RaftStep {
             implements RaftStep {}
 
     /** A leader appends entries to its log, perhaps commits them without the server, and sends AppendEntries. */
-    record AppendEntries(Leader leader, int newEntries, boolean commits, PrevEntry prev, Portion portion)
+    record AppendEntries(
+            Leader leader, @Plain({"0", "1"}) int newEntries, boolean commits, PrevEntry prev, Portion portion)
             implements RaftStep {}
 
     /** A leader commits new entries, and sends a chunk of a snapshot that ends {@code lag} entries before them. */
-    record InstallSnapshot(Leader leader, int newEntries, int lag, ChunkOffset offset, int maxRecords)
+    record InstallSnapshot(
+            Leader leader, @Plain({"0", "1"}) int newEntries, int lag, ChunkOffset offset, int maxRecords)
             implements RaftStep {}
 
     /** An earlier request arrives again: the latest one if {@code back} is 0, the one before it if 1. */
     record RepeatRequest(int back) implements RaftStep {}
 
     /** A peer forgets a partial snapshot after {@code keptRecords}, and replies to a request of the server. */
-    record Reply(Pick peer, QueuePosition request, int keptRecords, boolean isLate) implements RaftStep {}
+    record Reply(
+            Pick peer,
+            QueuePosition request,
+            int keptRecords,
+            @Plain("false") boolean isLate) implements RaftStep {}
 
     /** A peer starts an election in a higher term before it replies. */
     record ReplyInHigherTerm(Reply reply) implements RaftStep {}
@@ -41,7 +47,10 @@ sealed interface RaftStep {
      *
      * @param losesOlderRequests whether each peer gets only the latest request
      */
-    record AllReply(int firstSilentPeer, int silentPeers, boolean losesOlderRequests) implements RaftStep {}
+    record AllReply(
+            int firstSilentPeer,
+            int silentPeers,
+            @Plain("true") boolean losesOlderRequests) implements RaftStep {}
 
     /** A reply that seemed to be lost arrives after all. */
     record DeliverLateReply(Pick reply) implements RaftStep {}
@@ -56,13 +65,17 @@ sealed interface RaftStep {
     record LongWait(int seconds, boolean answersHeartbeats) implements RaftStep {}
 
     /** All servers go to {@code term}, in which nobody is elected. */
-    record RaiseTerms(long term) implements RaftStep {}
+    record RaiseTerms(
+            @Plain(value = "2", phrase = PlainValues.SMALL_NUMBERS)
+            long term) implements RaftStep {}
 
     /** A leader commits many short commands. It sends them to the server too, but not to the first peer if that one {@code lags}. */
-    record FillLog(int entries, boolean lags) implements RaftStep {}
+    record FillLog(@Plain({"1", "2", "20"}) int entries, boolean lags) implements RaftStep {}
 
     /** The service proposes a command. */
-    record Propose(CommandSize size) implements RaftStep {}
+    record Propose(
+            @Plain(value = "USUAL", phrase = "spec.short-commands")
+            CommandSize size) implements RaftStep {}
 
     /** The service proposes commands for longer than a heartbeat interval. */
     record ProposeRegularly() implements RaftStep {}
@@ -77,7 +90,7 @@ sealed interface RaftStep {
     record Compact() implements RaftStep {}
 
     /** The service requests a read index, and perhaps another one in the callback. */
-    record Read(boolean hasFollowUp) implements RaftStep {}
+    record Read(@Plain("false") boolean hasFollowUp) implements RaftStep {}
 
     /**
      * The peer that acts as the leader.

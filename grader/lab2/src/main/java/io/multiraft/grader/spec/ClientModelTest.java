@@ -36,7 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -87,28 +87,29 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     /** Generates random steps from {@code seed} to test a client of lab 2. */
     public static RandomSteps<?> random(KvClientFactory factory, long seed) {
         Situation situation = KvDimensions.OF_CLIENT.draw(seed);
-        int size = situation.get(KvDimensions.SERVERS);
-        List<Address> servers =
-                IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList();
         return random(
                 ClientStepGenerator.KINDS,
                 seed,
                 situation,
-                ignored -> new ScriptedCluster.SingleGroup(factory, servers));
+                List.of(
+                        PlainValues.of(KvDimensions.SERVERS, 3),
+                        PlainValues.of(KvDimensions.SILENCE, false),
+                        PlainValues.of(KvDimensions.IDLE_SECONDS, 0)),
+                (simulation, plainer) -> new ScriptedCluster.SingleGroup(
+                        factory,
+                        IntStream.rangeClosed(1, plainer.get(KvDimensions.SERVERS))
+                                .mapToObj(RaftHarness::address)
+                                .toList()));
     }
 
-    static RandomSteps<?> random(
-            List<ClientStepGenerator.Kind> kinds, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        return random(kinds, seed, KvDimensions.PLAIN, newCluster);
-    }
-
-    /** Random steps in a situation that has the dimensions of {@link KvDimensions#OF_CLIENT}. */
+    /** Random steps in a situation that has at least the dimensions of {@link KvDimensions#OF_CLIENT}. */
     static RandomSteps<?> random(
             List<ClientStepGenerator.Kind> kinds,
             long seed,
-            Situation situation,
-            Function<Simulation, ScriptedCluster> newCluster) {
-        return new RandomSteps<>(ClientStepGenerator.drawSteps(kinds, situation, seed), () -> {
+            Situation drawn,
+            List<PlainValues<?>> plainValues,
+            BiFunction<Simulation, Situation, ScriptedCluster> newCluster) {
+        return new RandomSteps<>(ClientStepGenerator.drawSteps(kinds, drawn, seed), drawn, plainValues, situation -> {
             Simulation simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
             boolean isUsual = SimRandom.of(seed, 0x54494D45).chancePermille(750);
             KvClientOptions options = isUsual ? USUAL_OPTIONS : SHORT_TIMEOUT_OPTIONS;
@@ -116,8 +117,15 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                     situation.get(KvDimensions.SILENCE),
                     situation.get(KvDimensions.IDLE_SECONDS) > 0 ? options.withDeadline(LONG_DEADLINE) : options,
                     simulation,
-                    newCluster.apply(simulation));
+                    newCluster.apply(simulation, situation));
         });
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE
+                .withResults("kv-spec.client-sends", "kv-spec.client-reports")
+                .withRepetitive("kv-spec.client-sends", "kv-spec.client-gets", "kv-spec.server-replies");
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** A step of a {@link ClientModelTest}. */
 sealed interface ClientStep {
     /** The client gets a command, and {@code followUps} more, each in the callback of the previous one. */
-    record Execute(int followUps) implements ClientStep {}
+    record Execute(@Plain({"0", "1"}) int followUps) implements ClientStep {}
 
     /**
      * A server replies to {@code request}, or to the client's latest request if that is empty.
@@ -17,11 +17,16 @@ sealed interface ClientStep {
      * @param hintedMember the server of the group that {@link Hint#MEMBER} names
      * @param redirectsBack whether the hinted server sends the client back to the one that it came from
      */
-    record Reply(Optional<Pick> request, ErrorCode error, Hint hint, Pick hintedMember, boolean redirectsBack)
+    record Reply(
+            Optional<Pick> request,
+            ErrorCode error,
+            Hint hint,
+            Pick hintedMember,
+            @Plain("false") boolean redirectsBack)
             implements ClientStep {}
 
     /** The client gets so many commands at once, and the servers reply correctly until all have a result. */
-    record ManyCommands(int count) implements ClientStep {}
+    record ManyCommands(@Plain({"1", "2"}) int count) implements ClientStep {}
 
     /** The client crashes, and starts again at the same address. */
     record Restart() implements ClientStep {}

@@ -112,8 +112,8 @@ final class ScriptedClients {
 
     /** A command of the service itself. */
     static ServiceRequest internal(KvCommand command) {
-        Text text = Text.of("kv-spec.internal-command", describe(command));
-        return new ServiceRequest(Method.PROPOSE, new LoggedCommand(0, 0, command), text, 0);
+        LoggedCommand logged = new LoggedCommand(0, 0, command);
+        return new ServiceRequest(Method.PROPOSE, logged, describe(logged), 0);
     }
 
     private static ServiceRequest submit(Client client, long increment, KvCommand command, int followUps) {
@@ -129,8 +129,8 @@ final class ScriptedClients {
     }
 
     private static ServiceRequest numbered(Method method, Client client, KvCommand command, int followUps) {
-        Text text = Text.of("kv-spec.command-of-client", client.lastSequence, client.id, describe(command));
-        return new ServiceRequest(method, new LoggedCommand(client.id, client.lastSequence, command), text, followUps);
+        LoggedCommand logged = new LoggedCommand(client.id, client.lastSequence, command);
+        return new ServiceRequest(method, logged, describe(logged), followUps);
     }
 
     KvCommand commandOf(ServiceStep.Write write) {
@@ -158,6 +158,13 @@ final class ScriptedClients {
 
     private static KvCommand command(Operation operation, ByteString key, String value) {
         return KvCommands.command(operation, key, ByteString.copyFromUtf8(value));
+    }
+
+    static Text describe(LoggedCommand logged) {
+        return logged.sequence() == 0
+                ? Text.of("kv-spec.internal-command", describe(logged.command()))
+                : Text.of(
+                        "kv-spec.command-of-client", logged.sequence(), logged.clientId(), describe(logged.command()));
     }
 
     static Text describe(KvCommand command) {

@@ -14,6 +14,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.harness.StoreWrapper;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ServiceRequest.Completion;
 import io.multiraft.grader.spec.ServiceRequest.Method;
@@ -24,8 +25,11 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import io.multiraft.service.Application;
+import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.service.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +71,12 @@ final class ServiceJudge {
     private final List<KvCommand> inspections;
     private final List<ServiceRequest> requests = new ArrayList<>();
 
+    /** The last write whose result the store has returned as not recorded. */
+    private Optional<Operation> unrecorded = Optional.empty();
+
+    /** Whether a command has arrived while the same one was pending. */
+    private boolean hasEarlyDuplicate;
+
     /**
      * Creates a judge.
      *
@@ -86,10 +96,32 @@ final class ServiceJudge {
         this.inspections = inspections;
     }
 
+    /** Wraps the store under test, so that a missing session is not blamed on the service if the store has caused it. */
+    Application<KvCommand> observe(Application<KvCommand> store) {
+        return new StoreWrapper(store) {
+            @Override
+            public ExecutionResult execute(KvCommand command, State state) {
+                ExecutionResult result = super.execute(command, state);
+                if (result != null && !result.isRecorded() && command.getOperation() != Operation.GET) {
+                    unrecorded = Optional.of(command.getOperation());
+                }
+                return result;
+            }
+        };
+    }
+
+    private Text describeUnrecorded() {
+        return unrecorded
+                .map(operation -> Text.of("kv-spec.store-does-not-record", operation))
+                .orElse(Text.EMPTY);
+    }
+
     // ==== Requests ===================================================================================================
 
     /** Watches a request until it has an outcome. */
     void watch(ServiceRequest request) {
+        hasEarlyDuplicate |= request.command().sequence() != 0
+                && requests.stream().anyMatch(pending -> pending.command().equals(request.command()));
         requests.add(request);
     }
 
@@ -239,9 +271,30 @@ final class ServiceJudge {
         String change = lastScopeChange(request.member());
         Text facts =
                 Text.of("kv-spec.wrong-outcome", request.text(), actual, demand, server, entriesUpTo(applied), change);
+        if (permitted.isEmpty()
+                && request.method() == Method.READ
+                && request.entry().isEmpty()) {
+            throw earlyRead(request, outcome, facts.asSentence());
+        }
+        Text explained = Text.sentences(
+                facts.asSentence(), new LogFacts(request.member().group(), specification).replacementOf(request));
         throw hasDuplicates && request.method() != Method.READ
-                ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, facts)
-                : new Violation(LINEARIZABILITY, EXACTLY_ONCE, facts);
+                ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, explained)
+                : new Violation(LINEARIZABILITY, EXACTLY_ONCE, explained);
+    }
+
+    /** A read that has not waited for all committed entries may still have the right result. */
+    private Violation earlyRead(ServiceRequest request, Outcome outcome, Text facts) {
+        ServiceState committed =
+                request.member().group().state(request.arrival().commitIndex());
+        Outcome correct = specification.read(committed, request.command().command());
+        return isSame(Operation.GET, correct, outcome)
+                ? new Violation(
+                        PROTOCOL, LINEARIZABILITY, Text.sentences(facts, Text.of("kv-spec.read-could-be-stale")))
+                : new Violation(
+                        LINEARIZABILITY,
+                        EXACTLY_ONCE,
+                        Text.sentences(facts, Text.of("kv-spec.read-is-stale", describe(request, correct))));
     }
 
     /** For the choice of a hint: the last change of a scope that the member has applied. */
@@ -343,7 +396,7 @@ final class ServiceJudge {
             KvReply correct = decode(((Outcome.Replied) specification.read(expected, get)).reply());
             require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
                 String key = FieldText.of(get.getKey());
-                return Text.of(
+                Text facts = Text.of(
                         "kv-spec.wrong-state",
                         server,
                         situation,
@@ -351,6 +404,15 @@ final class ServiceJudge {
                         key,
                         describeValue(correct),
                         describeValue(actual));
+                Text duplicate =
+                        new LogFacts(member.group(), specification).duplicateWrite(get.getKey(), member.appliedIndex());
+                return duplicate.isEmpty()
+                        ? facts
+                        : Text.sentences(
+                                facts.asSentence(),
+                                duplicate,
+                                hasEarlyDuplicate ? Text.of("kv-spec.early-duplicate") : Text.EMPTY,
+                                describeUnrecorded());
             });
         }
         if (!node.mistakes().isEmpty()) {
@@ -358,23 +420,32 @@ final class ServiceJudge {
             throw new Violation(
                     property, Text.sentences(context, node.mistakes().get(0)));
         }
-        // 2B 8 to 11: each scope contains one session for each client that has executed a command there
-        for (long scope : hasDuplicates ? specification.scopes() : List.<Long>of()) {
+    }
+
+    /** 2B 8 to 11: each scope contains one session for each client that has executed a command there. */
+    void countSessions(ServiceNode node, GroupMember member) {
+        ServiceState expected = member.group().state(member.appliedIndex());
+        for (long scope : specification.scopes()) {
             long correct = expected.sessions().keySet().stream()
                     .filter(key -> key.scope() == scope)
                     .count();
             long actual = node.countSessions(scope);
-            require(
-                    actual == correct,
-                    EXACTLY_ONCE,
-                    () -> Text.of(
-                            "kv-spec.wrong-session-count",
-                            server,
-                            applied,
-                            scope,
-                            correct,
-                            actual,
-                            lastScopeChange(member)));
+            if (actual != correct) {
+                Text facts = Text.of(
+                                "kv-spec.wrong-session-count",
+                                member.address(),
+                                entriesUpTo(member.appliedIndex()),
+                                scope,
+                                correct,
+                                actual,
+                                lastScopeChange(member))
+                        .asSentence();
+                throw actual > correct
+                        ? new Violation(PROTOCOL, EXACTLY_ONCE, facts)
+                        : new Violation(
+                                EXACTLY_ONCE,
+                                Text.sentences(facts, Text.of("kv-spec.session-is-needed"), describeUnrecorded()));
+            }
         }
     }
 

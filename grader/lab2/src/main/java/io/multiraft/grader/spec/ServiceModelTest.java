@@ -113,17 +113,27 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     public static RandomSteps<?> random(ServiceTestProfile profile, Implementations implementations, long seed) {
         Situation situation = DIMENSIONS.get(profile).draw(seed);
         return new RandomSteps<>(
-                ServiceStepGenerator.drawSteps(profile, situation, seed),
-                () -> new ServiceModelTest(profile, situation, /* endsWithExamination= */ true, implementations, seed));
+                        ServiceStepGenerator.drawSteps(profile, situation, seed),
+                        ServiceSetup.complete(situation),
+                        ServiceSetup.PLAIN_VALUES,
+                        plainer -> new ServiceModelTest(
+                                profile,
+                                plainer,
+                                /* endsWithExamination= */ !plainer.get(ServiceSetup.EXAMPLE),
+                                implementations,
+                                seed))
+                .withExamples(ServiceExamples.forProfile(profile));
     }
 
     /** The fixed steps of {@code task}. Nothing happens after the last one. */
     public static RandomSteps<?> of(ServiceTask task, Implementations implementations, long seed) {
         return new RandomSteps<>(
                 task.steps(),
-                () -> new ServiceModelTest(
+                ServiceSetup.complete(KvDimensions.PLAIN),
+                ServiceSetup.PLAIN_VALUES,
+                situation -> new ServiceModelTest(
                         ServiceTestProfile.OPERATIONS,
-                        KvDimensions.PLAIN,
+                        situation,
                         /* endsWithExamination= */ false,
                         implementations,
                         seed));
@@ -151,7 +161,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 .mapToObj(RaftHarness::address)
                 .toList();
         return report -> {
-            Application<KvCommand> store = implementations.kvStore().create(setup.limits());
+            Application<KvCommand> store =
+                    judge.observe(implementations.kvStore().create(setup.limits()));
             List<Text> mistakes = new ArrayList<>();
             Application<KvCommand> application = new CachingStore(
                     setup.hasScopes() ? new ScopedStore(store, setup.scopes(), mistakes::add) : store, mistakes::add);
@@ -243,6 +254,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void inspect(GroupMember member, Text situation, Property property) {
         judge.inspect(nodes.get(member), member, situation, property);
+        if (profile.hasDuplicates() && !setup.situation().get(ServiceSetup.EXAMPLE)) {
+            judge.countSessions(nodes.get(member), member);
+        }
     }
 
     // ---- requests ---------------------------------------------------------------------------------------------------
@@ -262,6 +276,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void changeScope(GroupMember member, Change change, Pick scope, Pick target) {
+        if (!setup.hasScopes()) {
+            return;
+        }
         KvCommand command = ScopedStore.changeCommand(change, scope.from(setup.scopes()), target.from(setup.scopes()));
         send(member, ScriptedClients.internal(command));
     }
@@ -284,7 +301,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void send(GroupMember member, ServiceRequest request) {
-        record(Text.of("kv-spec.receives", member.address(), request.text()));
+        Consumer<Text> sentence = recordPreliminary(Text.of("kv-spec.receives", member.address(), request.text()));
+        request.onAccepted(() -> sentence.accept(
+                Text.of("kv-spec.receives-and-proposes", member.address(), request.text(), request.index())));
         act(member, () -> {
             judge.watch(request); // first, so that its outcome is reported before those of its follow-ups
             nodes.get(member).send(request);
@@ -306,6 +325,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void elect(GroupMember member) {
         record(Text.of("kv-spec.becomes-leader", member.address(), group.term() + 1));
+        members.stream()
+                .filter(other -> other != member && other.isLeader())
+                .forEach(deposed -> recordResult(Text.of("kv-spec.does-not-know", deposed.address())));
         act(member, member::becomeLeader);
     }
 
@@ -317,11 +339,17 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private void commit(int entriesToCommit, int entriesToApply) {
         latestLeader().ifPresent(leader -> {
             long before = group.committedIndex();
+            long applied = leader.appliedIndex();
             Consumer<Text> sentence = recordPreliminary(Text.of("kv-spec.commits", leader.address()));
             act(leader, () -> {
                 leader.commit(entriesToCommit, entriesToApply);
                 Text entries = range(before, group.committedIndex());
-                sentence.accept(Text.of("kv-spec.has-committed", leader.address(), entries, leader.appliedIndex()));
+                sentence.accept(
+                        before < group.committedIndex()
+                                        && applied == before
+                                        && leader.appliedIndex() == group.committedIndex()
+                                ? Text.of("kv-spec.commits-and-applies", leader.address(), entries)
+                                : Text.of("kv-spec.has-committed", leader.address(), entries, leader.appliedIndex()));
             });
             inspect(leader, Text.of("kv-spec.is-leader"), defaultProperty());
         });
@@ -365,8 +393,20 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void confirmReads() {
         latestLeader().ifPresent(leader -> {
-            record(Text.of("kv-spec.confirms-reads", leader.address()));
-            act(leader, leader::confirmReads);
+            if (leader.hasPendingReadIndex()) { // a service need not know read indices before step 2D
+                record(Text.of("kv-spec.confirms-reads", leader.address()));
+            }
+            long before = group.committedIndex();
+            act(leader, () -> {
+                leader.confirmReads();
+                if (group.committedIndex() > before) {
+                    record(Text.of(
+                            "kv-spec.has-committed",
+                            leader.address(),
+                            range(before, group.committedIndex()),
+                            leader.appliedIndex()));
+                }
+            });
         });
     }
 
@@ -481,35 +521,35 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void examine() {
         if (setup.situation().get(KvDimensions.SILENCE)) {
-            waitForTimeouts();
+            optionally("wait", this::waitForTimeouts);
         }
         GroupMember leader = members.get(finalLeaderIndex);
         if (members.size() > 1) {
-            elect(leader);
+            optionally("elect", () -> elect(leader));
         }
-        commit(ALL_ENTRIES, ALL_ENTRIES);
+        optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
         if (profile.forbidsReadsInLog()) {
-            send(leader, clients.read(Pick.FIRST, FIRST_KEY));
+            optionally("read", () -> send(leader, clients.read(Pick.FIRST, FIRST_KEY)));
         }
-        confirmReads();
+        optionally("confirm", this::confirmReads);
         if (profile.hasSnapshots()) {
-            sendSnapshotWhileWriting(leader);
+            optionally("snapshot", () -> sendSnapshotWhileWriting(leader));
         }
         applyAll();
         if (profile.hasDuplicates()) {
-            repeatLatestCommands(leader);
+            optionally("duplicates", () -> repeatLatestCommands(leader));
         }
         if (setup.hasScopes()) {
-            mergeAllScopes(leader);
-            repeatLatestCommands(leader);
+            optionally("scopes", () -> mergeAllScopes(leader));
+            optionally("duplicates", () -> repeatLatestCommands(leader));
         }
         if (profile.hasSnapshots() && setup.commandsThatOverfillLog() > 0) {
-            fillLogWithDuplicates(leader);
+            optionally("fill", () -> fillLogWithDuplicates(leader));
         }
-        waitForTimeouts();
+        optionally("wait", this::waitForTimeouts);
         if (profile.hasSnapshots()) {
             members.forEach(this::closeSnapshot);
-            members.forEach(member -> restart(member, /* isFlushed= */ true, 0));
+            members.forEach(member -> optionally("restart", () -> restart(member, /* isFlushed= */ true, 0)));
         }
     }
 
@@ -518,7 +558,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void applyAll() {
-        members.forEach(member -> apply(member, ALL_ENTRIES));
+        members.forEach(member -> optionally("apply", () -> apply(member, ALL_ENTRIES)));
     }
 
     private void put(GroupMember leader, Pick client, Value value) {
@@ -527,13 +567,13 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     /** The other member, if there is one, receives a snapshot that is out of date when it arrives. */
     private void sendSnapshotWhileWriting(GroupMember leader) {
-        put(leader, Pick.FIRST, Value.UNIQUE);
-        commit(ALL_ENTRIES, ALL_ENTRIES);
+        optionally("put", () -> put(leader, Pick.FIRST, Value.UNIQUE));
+        optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
         for (GroupMember follower : members) {
             if (follower != leader) {
                 takeSnapshot(leader);
-                put(leader, Pick.FIRST, Value.UNIQUE);
-                commit(ALL_ENTRIES, ALL_ENTRIES);
+                optionally("put", () -> put(leader, Pick.FIRST, Value.UNIQUE));
+                optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
                 closeSnapshot(leader);
                 installSnapshot(follower, /* reusesEarlierSnapshot= */ true);
             }
@@ -542,16 +582,18 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void repeatLatestCommands(GroupMember leader) {
         for (int client = 0; client < clients.count(); client++) {
-            repeat(leader, new Pick(client), 0);
-            repeat(leader, new Pick(client), 1);
+            Pick pick = new Pick(client);
+            optionally("repeat", () -> repeat(leader, pick, 0));
+            optionally("repeat", () -> repeat(leader, pick, 1));
         }
-        commit(ALL_ENTRIES, ALL_ENTRIES);
+        optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
     }
 
     /** 2B 9: each scope gets the sessions of the next one. They replace older sessions that were used just before. */
     private void mergeAllScopes(GroupMember leader) {
         for (int scope = 0; scope < setup.scopes().size(); scope++) {
-            changeScope(leader, Change.COPY_SESSIONS, new Pick(scope + 1), new Pick(scope));
+            Pick target = new Pick(scope);
+            optionally("merge", () -> changeScope(leader, Change.COPY_SESSIONS, target.plus(1), target));
         }
     }
 
@@ -561,7 +603,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         for (int copy = 1; copy < setup.commandsThatOverfillLog(); copy++) {
             repeat(leader, Pick.FIRST, 0);
         }
-        commit(ALL_ENTRIES, ALL_ENTRIES);
+        optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
         applyAll();
     }
 }

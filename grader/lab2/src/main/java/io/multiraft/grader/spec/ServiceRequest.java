@@ -42,6 +42,7 @@ final class ServiceRequest {
     private Optional<GroupEntry> entry = Optional.empty();
     private long index;
     private int position;
+    private Runnable onAccepted = () -> {};
     private boolean wasRejected;
     private boolean isReplaced;
 
@@ -67,6 +68,12 @@ final class ServiceRequest {
         position = newPosition;
         entry = Optional.of(newEntry);
         index = newIndex;
+        onAccepted.run();
+    }
+
+    /** Runs {@code action} when the request gets its {@link #index}, which may be in a later event. */
+    void onAccepted(Runnable action) {
+        onAccepted = action;
     }
 
     /** Records that the member, as the leader of a later term, has accepted another request at the same index. */

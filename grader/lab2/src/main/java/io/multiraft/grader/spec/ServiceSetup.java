@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.Dimension;
 import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.campaign.Situation;
@@ -14,6 +15,28 @@ import java.util.stream.Stream;
 
 /** The limits, options, keys and numbers with which a model-based test of the service realises a situation. */
 record ServiceSetup(Situation situation) {
+    /** Whether the keys are letters instead of being easily confused. Only a shrunk failure has such keys. */
+    static final Dimension<Boolean> PLAIN_KEYS = Dimension.of("plainKeys", false);
+
+    /** The same for client ids and scopes, which then count from 1. */
+    static final Dimension<Boolean> PLAIN_IDS = Dimension.of("plainIds", false);
+
+    /** Whether the steps are one of the {@link ServiceExamples}. */
+    static final Dimension<Boolean> EXAMPLE = Dimension.of("example", false);
+
+    static final List<PlainValues<?>> PLAIN_VALUES = List.of(
+            PlainValues.lowest(KvDimensions.VALUE_BYTES).called("spec.low-limits"),
+            PlainValues.of(PLAIN_IDS, true).called(PlainValues.SMALL_NUMBERS),
+            PlainValues.lowest(KvDimensions.ROLLOVER).called(PlainValues.SMALL_NUMBERS),
+            PlainValues.of(PLAIN_KEYS, true).called("spec.plain-keys"),
+            PlainValues.of(KvDimensions.SCOPES, false).called("spec.one-scope"),
+            PlainValues.of(KvDimensions.SERVERS, 3).called("spec.three-servers"),
+            PlainValues.of(KvDimensions.LOG, KvDimensions.LogSize.UNLIMITED).called("spec.no-compaction"),
+            PlainValues.of(KvDimensions.SILENCE, false));
+
+    private static final List<ByteString> LETTERS =
+            Stream.of("a", "b", "c", "d", "e").map(ByteString::copyFromUtf8).toList();
+
     /** Keys that are easily confused: two with the same hash code, two that are not valid UTF-8, and the empty one. */
     private static final List<ByteString> KEYS = List.of(
             ByteString.copyFromUtf8("AaAa"),
@@ -27,6 +50,11 @@ record ServiceSetup(Situation situation) {
 
     private static final int SHORT_KEY_BYTES = 4;
 
+    /** Adds the dimensions of this class to a situation of {@link KvDimensions}. */
+    static Situation complete(Situation drawn) {
+        return drawn.with(PLAIN_KEYS, false).with(PLAIN_IDS, false).with(EXAMPLE, false);
+    }
+
     /** Keys are short if values are. Otherwise, their length is at a boundary too. */
     KvLimits limits() {
         int valueBytes = situation.get(KvDimensions.VALUE_BYTES);
@@ -35,6 +63,9 @@ record ServiceSetup(Situation situation) {
 
     /** The keys of the clients. */
     List<ByteString> keys() {
+        if (situation.get(PLAIN_KEYS)) {
+            return hasScopes() ? SCOPED_KEYS : LETTERS;
+        }
         ByteString filler = ByteString.copyFromUtf8(".".repeat(limits().maxKeyBytes() - SHORT_KEY_BYTES));
         return hasScopes()
                 ? SCOPED_KEYS.stream().map(key -> key.concat(filler)).toList()
@@ -52,12 +83,17 @@ record ServiceSetup(Situation situation) {
         long rollover = situation.get(KvDimensions.ROLLOVER);
         if (!hasScopes()) {
             return List.of(0L);
+        } else if (situation.get(PLAIN_IDS)) {
+            return List.of(1L, 2L, 3L);
         }
         return rollover == 0 ? List.of(1L, 10L, 257L) : List.of(rollover - 1, rollover, 0L);
     }
 
     /** Ids that are easily confused. */
     List<Long> clientIds() {
+        if (situation.get(PLAIN_IDS)) {
+            return List.of(1L, 2L, 3L, 4L);
+        }
         long rollover = situation.get(KvDimensions.ROLLOVER);
         return rollover == 0 ? List.of(1L, (1L << 32) + 1, -1L, 0L) : List.of(rollover - 1, rollover, -rollover, 0L);
     }

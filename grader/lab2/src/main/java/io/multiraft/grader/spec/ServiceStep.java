@@ -13,10 +13,21 @@ sealed interface ServiceStep {
      * @param increment by how much the client increases its sequence number
      * @param followUps how many more requests it sends, each in the callback of the previous one
      */
-    record Command(Receiver receiver, Pick client, long increment, Write write, int followUps) implements ServiceStep {}
+    record Command(
+            Receiver receiver,
+            Pick client,
+
+            @Plain(
+                    value = {"1", "2"},
+                    phrase = PlainValues.SMALL_NUMBERS)
+            long increment,
+
+            Write write,
+            @Plain({"0", "1"}) int followUps)
+            implements ServiceStep {}
 
     /** So many new clients send a Put at once, each for a key of its own. The leader may commit them afterwards. */
-    record ManyCommands(int count, boolean areCommitted) implements ServiceStep {}
+    record ManyCommands(@Plain({"1", "2"}) int count, boolean areCommitted) implements ServiceStep {}
 
     /** A copy of a client's command arrives: of its last one if {@code back} is 0, of the one before it if 1. */
     record Repeat(Receiver receiver, Pick client, int back) implements ServiceStep {}
@@ -49,19 +60,28 @@ sealed interface ServiceStep {
     record Restart(Pick member, boolean isFlushed, int survivalPermille) implements ServiceStep {}
 
     /** A member receives a snapshot of the other one. */
-    record InstallSnapshot(Pick member, boolean reusesEarlierSnapshot) implements ServiceStep {}
+    record InstallSnapshot(Pick member, @Plain("false") boolean reusesEarlierSnapshot) implements ServiceStep {}
 
     /** Nothing happens for some time. */
     record Wait(long millis) implements ServiceStep {}
 
     /** Who receives a request: the latest leader if it is preferred and exists, and otherwise {@code member}. */
-    record Receiver(boolean prefersLeader, Pick member) {}
+    record Receiver(@Plain("true") boolean prefersLeader, Pick member) {}
 
     /** One of the test's keys, perhaps padded so that it exceeds the limit. */
-    record Key(Pick which, boolean isTooLong) {}
+    record Key(
+            Pick which,
+
+            @Plain(value = "false", phrase = "spec.plain-keys")
+            boolean isTooLong) {}
 
     /** A Put, Append or Delete. */
-    record Write(Operation operation, Key key, Value value) {}
+    record Write(
+            Operation operation,
+            Key key,
+
+            @Plain(value = "UNIQUE", phrase = "spec.short-values")
+            Value value) {}
 
     /** What a {@link Write} writes. */
     enum Value {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.grader.campaign.KvDimensions;
+import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.MemoryState;
@@ -24,14 +25,17 @@ import java.util.Optional;
 public final class StoreModelTest extends ModelBasedTest<Write> {
     private static final int MAX_STEPS = 30;
 
-    private final ServiceSetup setup = new ServiceSetup(KvDimensions.PLAIN);
-    private final ServiceSpecification specification = new ServiceSpecification(setup.limits(), setup.scopes());
-    private final ScriptedClients clients = new ScriptedClients(setup);
+    private final ServiceSetup setup;
+    private final ServiceSpecification specification;
+    private final ScriptedClients clients;
     private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
     private final KvStoreFactory factory;
     private ServiceState expectedState = ServiceState.EMPTY;
 
-    private StoreModelTest(KvStoreFactory factory) {
+    private StoreModelTest(KvStoreFactory factory, Situation situation) {
+        this.setup = new ServiceSetup(situation);
+        this.specification = new ServiceSpecification(setup.limits(), setup.scopes());
+        this.clients = new ScriptedClients(setup);
         this.factory = factory;
     }
 
@@ -41,7 +45,11 @@ public final class StoreModelTest extends ModelBasedTest<Write> {
             Write write = ServiceStepGenerator.write(draw);
             return isWrite ? write : new Write(Operation.GET, write.key(), write.value());
         });
-        return new RandomSteps<>(steps, () -> new StoreModelTest(factory));
+        return new RandomSteps<>(
+                steps,
+                ServiceSetup.complete(KvDimensions.PLAIN),
+                ServiceSetup.PLAIN_VALUES,
+                situation -> new StoreModelTest(factory, situation));
     }
 
     @Override

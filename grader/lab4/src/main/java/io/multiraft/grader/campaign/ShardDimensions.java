@@ -65,6 +65,8 @@ public final class ShardDimensions {
 
     /** What the keys in a bucket look like. */
     public enum KeyShape {
+        /** A letter and a number. Only a shrunk failure has such keys. */
+        PLAIN,
         /** A few bytes of any kind. */
         SHORT,
         /** One key is a prefix of the others, which continue with the lowest or the highest byte. */

@@ -122,7 +122,12 @@ record ScriptedAdministrator(
             allOwners.set(used.get(i), owners.get(i));
         }
         Config next = new Config(history.size(), allOwners, new TreeMap<>(groups));
+        boolean hasMoves = !allOwners.equals(latest().buckets());
         history.add(next);
+        if (!hasMoves) {
+            test.record(Text.of("shard-spec.config-without-moves", next.version(), change));
+            return;
+        }
         test.record(
                 used.size() == keys.bucketCount()
                         ? Text.of("shard-spec.new-config", next.version(), change, Text.list(owners))

@@ -271,9 +271,8 @@ final class ScriptedNeighbours implements Observer {
                 reply.getError() == TransferError.OK
                         ? Text.of("shard-spec.replies-with", message.from(), describe(reply))
                         : Text.of("shard-spec.replies", message.from(), reply.getError()));
-        if (omitsRepetitions && reply.getError() == TransferError.NOT_YET && test.removeRepetition(2)) {
-            test.record(Text.of("shard-spec.repetitions-omitted"));
-            test.removeRepetition(1);
+        if (omitsRepetitions && reply.getError() == TransferError.NOT_YET) {
+            test.removeRepetition(2);
         }
         if (reply.getError() == TransferError.OK) {
             Chunk chunk = reply.getChunk();

@@ -186,14 +186,17 @@ final class ScriptedShardClients {
             for (int bucket : neighbour.state().servedBuckets().keySet()) {
                 List<String> ofBucket = keys.inBucket(bucket);
                 if (bucket == emptiedBucket) {
-                    ofBucket.forEach(
-                            key -> executeNew(neighbour, newCommand(clients.get(0), Operation.DELETE, key, "")));
+                    ofBucket.forEach(key -> write(neighbour, clients.get(0), Operation.DELETE, key, ""));
                 } else {
-                    executeNew(neighbour, newCommand(clients.get(0), Operation.APPEND, ofBucket.get(1), newValue()));
-                    executeNew(neighbour, newCommand(clients.get(1), Operation.PUT, ofBucket.get(2), ""));
+                    write(neighbour, clients.get(0), Operation.APPEND, ofBucket.get(1), newValue());
+                    write(neighbour, clients.get(1), Operation.PUT, ofBucket.get(2), "");
                 }
             }
         }
+    }
+
+    private void write(NeighbourGroup neighbour, Client client, Operation operation, String key, String value) {
+        test.optionally("write", () -> executeNew(neighbour, newCommand(client, operation, key, value)));
     }
 
     /** At a neighbour that serves {@code bucket}, {@code count} new clients write one new key each. */

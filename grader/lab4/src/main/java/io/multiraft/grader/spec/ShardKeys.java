@@ -41,7 +41,7 @@ final class ShardKeys {
         int perBucket = shape == KeyShape.NESTED ? 1 : KEYS_PER_BUCKET;
         int missing = used.size() * perBucket;
         for (int number = 0; missing > 0; number++) {
-            String key = number == 0 ? "" : (shape == KeyShape.LONG ? LONG_PREFIX : "") + newKey(number, random);
+            String key = newKey(shape, number, random);
             List<String> ofBucket = keys.get(bucketOf(key));
             if (ofBucket != null && ofBucket.size() < perBucket) {
                 ofBucket.add(key);
@@ -73,6 +73,13 @@ final class ShardKeys {
                 .toList();
         keys.get(bucket).addAll(added);
         return added;
+    }
+
+    private static String newKey(KeyShape shape, int number, SimRandom random) {
+        if (shape == KeyShape.PLAIN) {
+            return "k" + number;
+        }
+        return number == 0 ? "" : (shape == KeyShape.LONG ? LONG_PREFIX : "") + newKey(number, random);
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.ShardDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
@@ -44,12 +45,36 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     /** With more versions, a group that keeps all configurations could exceed the limit for its storage. */
     private static final int MAX_VERSIONS_WITH_SIZE_LIMIT = 25;
 
+    private static final PlainValues<?> PLAIN_KEYS =
+            PlainValues.of(ShardDimensions.KEYS, ShardDimensions.KeyShape.PLAIN).called("spec.plain-keys");
+    private static final PlainValues<?> FEW_VERSIONS =
+            PlainValues.of(ShardDimensions.EARLIER_VERSIONS, 0).called("spec.few-versions");
+    private static final PlainValues<?> SMALL_GIDS =
+            PlainValues.lowest(ShardDimensions.GID_BASE).called(PlainValues.SMALL_NUMBERS);
+    private static final PlainValues<?> FEW_BUCKETS =
+            new PlainValues<>(ShardDimensions.BUCKETS, List.of(1, 2, 3, 5), Text.EMPTY);
+    private static final PlainValues<?> THREE_SERVERS = PlainValues.of(ShardDimensions.SERVERS, 3);
+
+    /** What makes a run expensive comes first. The length stays, because the timeouts after an outage depend on it. */
+    private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
+            FEW_VERSIONS,
+            PlainValues.of(ShardDimensions.LARGE_BUCKET, false),
+            PlainValues.lowest(ShardDimensions.VALUE_BYTES).called("spec.short-values"),
+            FEW_BUCKETS,
+            PLAIN_KEYS,
+            SMALL_GIDS,
+            PlainValues.lowest(ShardDimensions.NUMBER_BASE).called(PlainValues.SMALL_NUMBERS),
+            PlainValues.lowest(ShardDimensions.GROUPS),
+            THREE_SERVERS,
+            PlainValues.of(ShardDimensions.CHUNK_BYTES, 512 << 10).called("spec.large-messages"));
+
     private final ShardTestProfile profile;
     private final Situation situation;
     private final Optional<ShardTask> task;
     private final Simulation simulation;
     private final List<Config> history = new ArrayList<>();
     private final LastConfigQueries lastConfigQueries;
+    private final int rareSituation;
     private final ShardKeys keys;
     private final GroupUnderTest group;
     private final ShardJudge judge;
@@ -75,6 +100,9 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         int buckets = situation.get(ShardDimensions.BUCKETS);
         this.history.add(Config.initial(buckets));
         this.lastConfigQueries = new LastConfigQueries(simulation, List.of(ScriptedConfigServer.ADDRESS));
+        // the keys are drawn last, so that plainer keys change nothing else
+        boolean readsUseLog = random.nextBoolean() && task.isEmpty();
+        this.rareSituation = random.nextInt(12);
         this.keys = new ShardKeys(buckets, situation.get(ShardDimensions.KEYS), random);
         this.group = new GroupUnderTest(
                 simulation,
@@ -82,7 +110,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 ShardOptions.DEFAULT.withChunkBytes(situation.get(ShardDimensions.CHUNK_BYTES)),
                 situation.get(ShardDimensions.SERVERS),
                 situation.get(ShardDimensions.NUMBER_BASE) + 1,
-                random.nextBoolean() && task.isEmpty(),
+                readsUseLog,
                 keys::keysOfSameBucket);
         this.judge = new ShardJudge(profile, group, history, keys::bucketOf);
         this.administrator = new ScriptedAdministrator(this, profile, history, keys, addresses);
@@ -97,15 +125,18 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         Situation situation = profile.dimensions().draw(seed);
         return new RandomSteps<>(
                 new ShardStepGenerator(profile, situation, seed).drawSteps(),
-                () -> new ShardModelTest(profile, situation, Optional.empty(), implementations, seed));
+                situation,
+                PLAIN_VALUES,
+                plainer -> new ShardModelTest(profile, plainer, Optional.empty(), implementations, seed));
     }
 
     /** The fixed sequence of events that tests {@code task}. */
     public static RandomSteps<?> of(ShardTask task, Implementations implementations, long seed) {
         return new RandomSteps<ShardStep>(
                 List.of(),
-                () -> new ShardModelTest(
-                        task.profile(), ShardTaskScripts.SITUATION, Optional.of(task), implementations, seed));
+                ShardTaskScripts.SITUATION,
+                List.of(PLAIN_KEYS),
+                situation -> new ShardModelTest(task.profile(), situation, Optional.of(task), implementations, seed));
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -113,8 +144,33 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return ClientModelTest.random(
                 ClientStepGenerator.SHARD_CLIENT_KINDS,
                 seed,
-                simulation -> new ScriptedShardedCluster(
-                        factory, simulation, ShardDimensions.CLIENT.draw(seed), SimRandom.of(seed, 0x434C4E54)));
+                KvDimensions.PLAIN.with(ShardDimensions.CLIENT.draw(seed)),
+                List.of(FEW_VERSIONS, FEW_BUCKETS, SMALL_GIDS, THREE_SERVERS),
+                (simulation, situation) ->
+                        new ScriptedShardedCluster(factory, simulation, situation, SimRandom.of(seed, 0x434C4E54)));
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE
+                .withResults(
+                        "shard-spec.replies",
+                        "shard-spec.replies-with",
+                        "shard-spec.replies-to-client",
+                        "shard-spec.neighbour-adopts")
+                .withIntroductions(
+                        "shard-spec.request-again",
+                        "shard-spec.config-without-moves",
+                        "shard-spec.final-checks",
+                        "shard-spec.silent-final-checks",
+                        "spec.time-passed")
+                .withRepetitive(
+                        "shard-spec.neighbour-pulls",
+                        "shard-spec.neighbour-deletes",
+                        "shard-spec.neighbour-replies",
+                        "shard-spec.neighbour-pushes")
+                .withEventsOfOneBucket(
+                        "shard-spec.neighbour-pulls", "shard-spec.neighbour-replies", "shard-spec.neighbour-pushes");
     }
 
     @Override
@@ -304,13 +360,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             handovers.awaitBucketsFrom(
                     new Pick(keys.bucketCount()).from(neighbours),
                     situation.get(ShardDimensions.LENGTH) == ShardDimensions.Length.LONG_OUTAGE);
-            clients.useAllBuckets();
+            optionally("use", clients::useAllBuckets);
         }
         handovers.awaitSettled((history.size() - judge.state().version()) * ShardHandoverChecks.TIME_PER_VERSION);
         if (profile.hasDeletion() && isSilent) {
             deletions.awaitDeleteRequests();
         }
-        clients.useAllBuckets();
+        optionally("use", clients::useAllBuckets);
         if (profile.hasMigration()) {
             moveAllBucketsHereAndAway();
         }
@@ -340,13 +396,20 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     private void moveAllBucketsHereAndAway() {
+        long extraTime = situation.get(ShardDimensions.LARGE_BUCKET)
+                ? 2 * LARGE_BUCKET_RECORDS * ShardHandoverChecks.TIME_PER_CHUNK
+                : 0;
+        optionally("gain", () -> gainAllBuckets(extraTime));
+        removeGroupUnderTest(extraTime);
+    }
+
+    private void gainAllBuckets(long extraTime) {
         clients.changeBucketsOfNeighbours();
-        long extraTime = 0;
+
         if (situation.get(ShardDimensions.LARGE_BUCKET)) {
             administrator.keepOnly(neighbours.get(0).gid());
             handovers.awaitSettled();
             clients.fill(neighbours.get(0), clients.varyingPick().from(keys.usedBuckets()), LARGE_BUCKET_RECORDS);
-            extraTime = 2 * LARGE_BUCKET_RECORDS * ShardHandoverChecks.TIME_PER_CHUNK;
         }
         administrator.keepOnly(GroupUnderTest.GID);
         if (profile == ShardTestProfile.AVAILABILITY) {
@@ -357,25 +420,24 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         }
         if (profile == ShardTestProfile.MIGRATION
                 && situation.get(ShardDimensions.LENGTH) == ShardDimensions.Length.LONG_OUTAGE) {
-            outages().stallCommits(clients);
+            optionally("stall", () -> outages().stallCommits(clients));
         }
-        clients.useAllBuckets();
+        optionally("use", clients::useAllBuckets);
         if (profile.hasDeletion()) {
-            clients.writeLargeValue();
+            optionally("large-value", clients::writeLargeValue);
         }
         if (profile == ShardTestProfile.MIGRATION) {
-            createRareSituation();
+            optionally("rare", this::createRareSituation);
         }
-        removeGroupUnderTest(extraTime);
     }
 
     /** In some runs, creates a situation to which random steps lead too seldom. The group serves all buckets. */
     private void createRareSituation() {
-        int choice = clients.varyingPick().below(12);
-        if (choice == 0) {
+
+        if (rareSituation == 0) {
             administrator.leaveAll(); // the next owner then asks before the group has heard of it
             handovers.awaitSettled();
-        } else if (choice == 1 && !situation.get(ShardDimensions.LARGE_BUCKET)) {
+        } else if (rareSituation == 1 && !situation.get(ShardDimensions.LARGE_BUCKET)) {
             OutdatedChunkScript script =
                     new OutdatedChunkScript(this, group, administrator, clients, scriptedNeighbours, handovers);
             group.servers().stream()
@@ -393,13 +455,15 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         Optional<Server> lagging = group.servers().stream()
                 .filter(server -> profile.hasDeletion() && server != group.leader())
                 .findFirst();
-        lagging.ifPresent(follower -> {
-            record(Text.of("shard-spec.lags", follower));
-            group.setLagging(follower, true);
-        });
+        optionally(
+                "lag",
+                () -> lagging.ifPresent(follower -> {
+                    record(Text.of("shard-spec.lags", follower));
+                    group.setLagging(follower, true);
+                }));
         administrator.keepOnly(neighbours.get(0).gid());
         handovers.awaitSettled(extraTime);
-        lagging.ifPresent(follower -> {
+        lagging.filter(Server::isLagging).ifPresent(follower -> {
             neighbours.forEach(neighbour -> scriptedNeighbours.delete(neighbour, follower));
             record(Text.of("shard-spec.catches-up", follower));
             group.setLagging(follower, false);

@@ -33,20 +33,31 @@ sealed interface ShardStep {
     record Retry(Pick client, boolean prefersNeighbour, Optional<Pick> server, int pauseMillis) implements ShardStep {}
 
     /** A neighbour adopts configurations. Then several clients append to several keys in one of its buckets. */
-    record AdvanceNeighbour(Pick neighbour, int maxVersions, int appends, Pick bucket, Pick clients, Pick keys)
-            implements ShardStep {}
+    record AdvanceNeighbour(
+            Pick neighbour,
+            int maxVersions,
+            @Plain({"0", "1"}) int appends,
+            Pick bucket,
+            Pick clients,
+            Pick keys) implements ShardStep {}
 
     /** A neighbour replies to a request of the group. */
-    record Reply(Pick neighbour, QueuePosition request, Answer answer, boolean isLate) implements ShardStep {}
+    record Reply(
+            Pick neighbour,
+            QueuePosition request,
+            Answer answer,
+            @Plain("false") boolean isLate) implements ShardStep {}
 
     /** The neighbours reply to all requests of the group, and in each further round to those that follow. */
-    record ReplyToAll(Optional<Pick> silentNeighbour, int rounds, Answer answer) implements ShardStep {}
+    record ReplyToAll(
+            Optional<Pick> silentNeighbour, @Plain("1") int rounds, Answer answer) implements ShardStep {}
 
     /** A delayed reply arrives at the group. */
     record DeliverLateReply(Pick reply) implements ShardStep {}
 
     /** A neighbour requests chunks of a bucket from a server of the group, one after the other. */
-    record Pull(Pick neighbour, Pick server, int chunks) implements ShardStep {}
+    record Pull(
+            Pick neighbour, Pick server, @Plain({"1", "2"}) int chunks) implements ShardStep {}
 
     /** A neighbour asks a server of the group to delete a frozen copy. */
     record Delete(Pick neighbour, Pick server, boolean prefersLaggingServer) implements ShardStep {}
@@ -82,14 +93,15 @@ sealed interface ShardStep {
     }
 
     /** A server becomes the leader of the group; {@code keptEntries} picks how many uncommitted entries it has. */
-    record ChangeLeader(Pick server, Pick keptEntries, boolean previousKnows) implements ShardStep {}
+    record ChangeLeader(
+            Pick server, Pick keptEntries, @Plain("true") boolean previousKnows) implements ShardStep {}
 
     /**
      * A server that lags becomes the leader. Earlier Delete requests arrive again before it has applied its log.
      *
      * @param mayPull whether it also has time to pull buckets before that
      */
-    record ElectLaggingServer(boolean mayPull) implements ShardStep {}
+    record ElectLaggingServer(@Plain("false") boolean mayPull) implements ShardStep {}
 
     /** The group stops committing entries, or resumes if it has stopped. */
     record ToggleCommitDelay() implements ShardStep {}
@@ -109,7 +121,7 @@ sealed interface ShardStep {
     }
 
     /** How a neighbour answers: how many records and sessions a chunk may contain, and whether a Delete fails. */
-    record Answer(int maxItems, boolean refusesDelete) {
+    record Answer(int maxItems, @Plain("false") boolean refusesDelete) {
         static Answer chunksOf(int maxItems) {
             return new Answer(maxItems, false);
         }

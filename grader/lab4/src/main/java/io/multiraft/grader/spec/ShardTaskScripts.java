@@ -137,8 +137,8 @@ record ShardTaskScripts(
 
     private void handOverBucket() {
         join(OWN_GID, OTHER_GID);
-        for (int number = 0; number < 3; number++) {
-            send(Operation.PUT, OWN_BUCKET, number);
+        for (int number : List.of(0, 1, 2)) {
+            test.optionally("put", () -> send(Operation.PUT, OWN_BUCKET, number));
         }
         administrator.move(OWN_BUCKET, OTHER_GID);
         handovers.awaitSettled();

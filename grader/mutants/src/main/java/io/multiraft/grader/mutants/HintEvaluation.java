@@ -14,6 +14,7 @@ import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.StorySize;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.RunOutcome;
@@ -25,19 +26,26 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Checks what a student with the bug of a mutant gets to read about the {@link PrimaryFailure} of its step: the first
- * hint, the page, and the language of these two and of the report.
+ * hint, the page, the size of the story, and the language of all these.
  */
 public final class HintEvaluation {
     /** At least this share of the hints must be right. */
     private static final double MIN_RIGHT_SHARE = 0.9;
+
+    /** In each lab, at least this share of the first failures must be short. */
+    private static final double MIN_SHORT_SHARE = 0.9;
 
     /** How well a hint fits a mutant. */
     public enum Fit {
@@ -80,10 +88,18 @@ public final class HintEvaluation {
             String test,
             Property property,
             Text facts,
+            String message,
+            List<String> story,
+            StorySize size,
             String hint,
             List<String> cites,
             WrittenPage.Marks page,
-            List<String> english) {}
+            List<String> english) {
+        /** Whether there is a first failure, and its explanation is short. */
+        public boolean hasShortStory() {
+            return size != null && size.isShort();
+        }
+    }
 
     /** The results for all mutants. */
     public record Report(List<Result> hints) {
@@ -92,12 +108,21 @@ public final class HintEvaluation {
             return hints.stream().filter(condition).count();
         }
 
+        /** The results of each lab. */
+        public Map<String, Report> byLab() {
+            return hints.stream()
+                    .collect(Collectors.groupingBy(
+                            Result::lab, TreeMap::new, Collectors.collectingAndThen(Collectors.toList(), Report::new)));
+        }
+
         /**
          * Whether all mutants are killed, most hints are right and the others make no claim, each page marks something,
-         * and no English is left.
+         * most stories of each lab are short, and no English is left.
          */
         public boolean meetsGoal() {
             return count(result -> result.fit == Fit.RIGHT) >= MIN_RIGHT_SHARE * hints.size()
+                    && byLab().values().stream()
+                            .allMatch(lab -> lab.count(Result::hasShortStory) >= MIN_SHORT_SHARE * lab.hints.size())
                     && hints.stream()
                             .allMatch(result -> result.killed
                                     && (result.fit == Fit.RIGHT || result.fit == Fit.UNSPECIFIC)
@@ -136,43 +161,43 @@ public final class HintEvaluation {
         List<TestCase> tests = runner.tests(entry, patch).stream()
                 .filter(test -> test.step().equals(patch.step()))
                 .toList();
-        for (TestKind kind : TestKind.values()) {
-            Optional<SingleFailure> failed = primaryFailure(
-                    tests.stream().filter(test -> test.kind() == kind).toList());
-            if (failed.isPresent()) {
-                try (TemporaryFolder home = new TemporaryFolder("lab-hints")) {
-                    return review(failed.get(), home.path(), pages);
-                }
-            }
+        try (TemporaryFolder home = new TemporaryFolder("lab-hints")) {
+            return primaryFailure(tests, home.path())
+                    .map(failed -> review(failed, home.path(), pages))
+                    .orElseGet(() -> withoutHint(entry, patch.step(), patch.rules(), isKilled()));
         }
-        return withoutHint(entry, patch.step(), patch.rules(), isKilled());
     }
 
     private boolean isKilled() {
         return killed || MutantEvaluation.evaluate(runner, entry).killed();
     }
 
-    /** Random runs are made in rounds, and the first round with a failure is the last one, as with few schedules. */
-    private Optional<SingleFailure> primaryFailure(List<TestCase> tests) {
-        SingleFailure closest = null;
-        long round = 0;
-        for (EvaluationPlan.Slice slice : EvaluationPlan.of(tests, "")) {
-            if (closest != null && (distanceFromCause(closest) == 0 || slice.firstRun() > round)) {
-                break;
-            }
-            round = slice.firstRun();
-            if (runner.run(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
-                    instanceof RunOutcome.Failure outcome) {
-                killed |= patch.expected().contains(outcome.property());
-                SingleFailure failed = new SingleFailure(slice.test(), classes, outcome);
-                closest = closest == null || distanceFromCause(failed) < distanceFromCause(closest) ? failed : closest;
+    /**
+     * Runs the tests whose failure could come first. Random runs are made in rounds, and the first round with a failure is
+     * the last one of that kind of test, as with few schedules.
+     */
+    private Optional<SingleFailure> primaryFailure(List<TestCase> tests, Path home) {
+        Map<GradeReport.Test, SingleFailure> failures = new LinkedHashMap<>();
+        Optional<GradeReport.Test> chosen = Optional.empty();
+        for (TestKind kind : TestKind.values()) {
+            long lastRound = Long.MAX_VALUE;
+            for (EvaluationPlan.Slice slice : EvaluationPlan.of(
+                    tests.stream().filter(test -> test.kind() == kind).toList(), "")) {
+                if (slice.firstRun() > lastRound
+                        || (chosen.isPresent() && !PrimaryFailure.canReplace(kind, chosen.get()))) {
+                    break;
+                }
+                if (runner.run(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
+                        instanceof RunOutcome.Failure outcome) {
+                    killed |= patch.expected().contains(outcome.property());
+                    SingleFailure failed = new SingleFailure(slice.test(), classes, outcome);
+                    failures.put(failed.briefResult(home, runner.workers()), failed);
+                    chosen = PrimaryFailure.among(List.copyOf(failures.keySet()));
+                    lastRound = slice.firstRun();
+                }
             }
         }
-        return Optional.ofNullable(closest);
-    }
-
-    private static int distanceFromCause(SingleFailure failed) {
-        return PrimaryFailure.distanceFromCause(failed.outcome().property());
+        return chosen.map(failures::get);
     }
 
     private Result review(SingleFailure failed, Path home, Optional<Path> pages) {
@@ -196,6 +221,9 @@ public final class HintEvaluation {
                 failed.test().name(),
                 finding.property(),
                 finding.facts(),
+                failure.message(),
+                failure.story(),
+                StorySize.of(failure),
                 hint.id(),
                 hint.cites(),
                 page.map(WrittenPage::marks)
@@ -251,6 +279,9 @@ public final class HintEvaluation {
                 rules,
                 killed,
                 Fit.NO_HINT,
+                null,
+                null,
+                null,
                 null,
                 null,
                 null,

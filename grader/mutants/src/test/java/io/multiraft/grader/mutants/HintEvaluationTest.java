@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.mutants.HintEvaluation.Fit;
 import io.multiraft.grader.mutants.HintEvaluation.Result;
 import io.multiraft.grader.mutants.WrittenPage.Marks;
+import io.multiraft.grader.report.StorySize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,7 +16,23 @@ class HintEvaluationTest {
     private static final Result GOOD = result(true, Fit.RIGHT, Marks.EVENTS, List.of());
 
     private static Result result(boolean killed, Fit fit, Marks page, List<String> english) {
-        return new Result("id", "lab1", "1A", List.of(), killed, fit, null, null, null, null, null, page, english);
+        return new Result(
+                "id",
+                "lab1",
+                "1A",
+                List.of(),
+                killed,
+                fit,
+                null,
+                null,
+                null,
+                null,
+                null,
+                new StorySize(1, 1, false),
+                null,
+                null,
+                page,
+                english);
     }
 
     private static boolean meetsGoal(int good, Result other) {

@@ -93,7 +93,7 @@ public record GradeReport(
      * @param traceHash hash of all events of all runs
      * @param failure why the test did not pass; null if it passed
      * @param step step that the test belongs to
-     * @param kind how the test exercises the code
+     * @param kind how the test exercises the code; null in the report of an earlier release
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Test(
@@ -110,7 +110,7 @@ public record GradeReport(
             String traceHash,
             Failure failure,
             @JsonIgnore String step,
-            @JsonIgnore TestKind kind) {
+            TestKind kind) {
 
         /** The title in the reader's language. */
         public String shownTitle() {
@@ -286,9 +286,13 @@ public record GradeReport(
             return shownLine(messageText());
         }
 
+        List<Text> storyTexts() {
+            return StoredText.or(texts.story(), Objects.requireNonNullElse(story, List.of()));
+        }
+
         /** The story in the reader's language. */
         public List<String> shownStory() {
-            return StoredText.or(texts.story(), Objects.requireNonNullElse(story, List.of())).stream()
+            return storyTexts().stream()
                     .map(line -> UntrustedText.printable(line.shown()))
                     .toList();
         }

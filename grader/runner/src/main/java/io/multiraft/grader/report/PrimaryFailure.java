@@ -10,10 +10,22 @@ import java.util.Optional;
 
 /**
  * Chooses the failure that is described in detail and should be fixed first. One bug usually makes many tests fail, so
- * this class looks for the failure closest to the cause: in the first failed step, it chooses the first {@link
- * TestKind} with a failure, and prefers a violation by a single server over the violations that follow from it.
+ * this class looks for the clearest one of the earliest task. Of those with a {@linkplain StorySize#isShort short}
+ * explanation, it prefers the first {@link TestKind}, then the violation that is closest to the cause, then the fewest words.
+ * If none is short, the fewest words decide. A randomized test comes last: its faults are few, but do not tell what
+ * the servers did.
  */
 public final class PrimaryFailure {
+    private static final Comparator<Test> CLEAREST_FIRST = Comparator.comparing(
+                    (Test test) -> test.failure().wasSkipped())
+            .thenComparing(test -> test.kind() == TestKind.RANDOMIZED)
+            .thenComparing(test -> size(test).isShort() ? 0 : size(test).words())
+            .thenComparing(Test::kind, Comparator.nullsLast(Comparator.naturalOrder()))
+            .thenComparing(test -> distanceFromCause(test.failure().property()))
+            // the tests of single rules are in the order of the handout
+            .thenComparing(
+                    test -> test.kind() == TestKind.SINGLE_RULE ? 0 : size(test).words());
+
     private PrimaryFailure() {}
 
     /** All tests with a failure or an error in the steps that were started, in the order of the report. */
@@ -28,15 +40,38 @@ public final class PrimaryFailure {
     /** The test whose failure should be fixed first; empty if no test failed. */
     public static Optional<Test> of(GradeReport report) {
         List<Test> failed = failedTests(report);
-        return failed.stream()
+        return among(failed.stream()
                 .filter(test -> test.step().equals(failed.get(0).step()))
-                .min(Comparator.comparing((Test test) -> test.failure().wasSkipped())
-                        .thenComparing(Test::kind)
-                        .thenComparing(test -> distanceFromCause(test.failure().property())));
+                .toList());
+    }
+
+    /** Chooses among the failed tests of one step, which are in the order of a report. */
+    public static Optional<Test> among(List<Test> failed) {
+        return failed.stream()
+                .filter(test -> test.kind() == TestKind.TASK && !test.failure().wasSkipped())
+                .findFirst()
+                .or(() -> failed.stream().min(CLEAREST_FIRST));
+    }
+
+    /** Whether a later test of this {@code kind} can be chosen instead of {@code chosen}, if it fails. */
+    public static boolean canReplace(TestKind kind, Test chosen) {
+        if (chosen.kind() == TestKind.TASK) {
+            return false;
+        }
+        if (!size(chosen).isShort()) {
+            return kind != TestKind.RANDOMIZED || kind == chosen.kind();
+        }
+        return kind == chosen.kind()
+                && (kind != TestKind.SINGLE_RULE
+                        || distanceFromCause(chosen.failure().property()) > 0);
+    }
+
+    private static StorySize size(Test test) {
+        return StorySize.of(test.failure());
     }
 
     /** Rank of a property: lower for rules that a single server breaks, higher for the consequences of such a bug. */
-    public static int distanceFromCause(Property property) {
+    private static int distanceFromCause(Property property) {
         if (property == null) {
             return 0;
         }

@@ -6,7 +6,9 @@ package io.multiraft.grader.report;
  * understand.
  */
 public enum TestKind {
-    /** Tests a single rule of the Raft paper, or a single task of a handout, with scripted messages. */
+    /** Tests one of the first tasks of a step. These tests are in the order of the handout. */
+    TASK,
+    /** Tests a single rule of the Raft paper with scripted messages. */
     SINGLE_RULE,
     /** Model-based test: sends random sequences of events to one server, and compares it with a specification. */
     MODEL_BASED,

@@ -11,6 +11,7 @@ import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Evidence;
 import io.multiraft.grader.timeline.TimelinePage;
@@ -149,7 +150,9 @@ final class FailureReporter {
 
     private static List<Text> numbered(List<Text> transcript) {
         return IntStream.range(0, transcript.size())
-                .mapToObj(i -> Text.of("run.numbered", i + 1, transcript.get(i)))
+                .mapToObj(i -> transcript.get(i).has(RandomSteps.REMARK)
+                        ? transcript.get(i)
+                        : Text.of("run.numbered", i + 1, transcript.get(i)))
                 .toList();
     }
 

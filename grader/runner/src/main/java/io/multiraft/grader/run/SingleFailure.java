@@ -18,6 +18,18 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
      * @param shrinks whether to search for a smaller schedule first, as a grading does. This can take seconds
      */
     public GradeReport report(Path folder, Workers workers, boolean shrinks) {
+        return report(folder, workers, shrinks, /* brief= */ false);
+    }
+
+    /** The result of this test, without running it again or writing anything to {@code folder}. */
+    public GradeReport.Test briefResult(Path folder, Workers workers) {
+        return report(folder, workers, /* shrinks= */ false, /* brief= */ true)
+                .allTests()
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private GradeReport report(Path folder, Workers workers, boolean shrinks, boolean brief) {
         ImplementationChoice choice = ImplementationChoice.all("reference");
         LayerCompiler compiler = new LayerCompiler(folder);
         FailureReporter reporter = new FailureReporter(
@@ -27,7 +39,8 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
                 shrinks ? workers : withoutShrinking(workers));
         Grading.Tally tally = new Grading.Tally(new PlannedTest(test, choice, classes, Optional.empty()));
         tally.add(0, outcome);
-        return new GradeReportBuilder(1, reporter::analyse, compiler).build(List.of(tally), List.of());
+        return new GradeReportBuilder(1, brief ? reporter::describeBriefly : reporter::analyse, compiler)
+                .build(List.of(tally), List.of());
     }
 
     private Workers withoutShrinking(Workers workers) {

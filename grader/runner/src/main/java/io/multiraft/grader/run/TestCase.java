@@ -153,15 +153,16 @@ public record TestCase(
 
     /** The kind of the test, which follows from the name of its class and {@link #hasRandomRuns}. */
     public TestKind kind() {
+        if (className.endsWith("TaskTests")) {
+            return TestKind.TASK;
+        }
         if (className.contains("ModelBased")) {
             return TestKind.MODEL_BASED;
         }
         if (hasRandomRuns) {
             return TestKind.RANDOMIZED;
         }
-        return className.contains("Paper") || className.endsWith("TaskTests")
-                ? TestKind.SINGLE_RULE
-                : TestKind.SCENARIO;
+        return className.contains("Paper") ? TestKind.SINGLE_RULE : TestKind.SCENARIO;
     }
 
     static TestCase ofScenario(Method method, String classes) {

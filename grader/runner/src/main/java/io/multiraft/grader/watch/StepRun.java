@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -10,13 +10,17 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.WorkerPool;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 
@@ -72,36 +76,31 @@ final class StepRun {
         compile();
         ProgressFile progress = new ProgressFile(home);
         List<GradeReport.Status> statuses = new ArrayList<>();
-        GradeReport firstFailed = null; // the one to fix first
-        boolean isFailureRecorded = false;
+        Map<TestCase, GradeReport> failed = new TreeMap<>(Comparator.comparing(screen.tests()::indexOf));
         for (TestCase test : tests) {
             if (isLong(test)) {
                 workers.prepareSpare(this::warmUp);
             }
             GradeReport report = run(test);
-            GradeReport.Test result =
-                    report.labs().get(0).steps().get(0).tests().get(0);
+            GradeReport.Test result = resultOf(report);
             progress.recordResults(report);
             statuses.add(result.status());
-            if (firstFailed == null && result.status() == GradeReport.Status.FAILED) {
-                firstFailed = report;
-            } else if (firstFailed == null) {
+            if (result.status() == GradeReport.Status.FAILED) {
+                failed.put(test, report);
+            } else if (failed.isEmpty()) {
                 progress.recordFailure(report, OWN_CODE); // forgets an earlier failure of this test
             }
-            if (firstFailed != null && !isFailureRecorded) {
-                Property violated = firstFailed
-                        .allTests()
-                        .findFirst()
-                        .orElseThrow()
-                        .failure()
-                        .property();
-                isFailureRecorded = start.showsFailure(violated, statuses, statuses.size() == tests.size());
-                if (isFailureRecorded) {
-                    progress.recordFailure(firstFailed, OWN_CODE);
-                }
-            }
+            Map<GradeReport.Test, GradeReport> reports = Maps.uniqueIndex(failed.values(), StepRun::resultOf);
+            PrimaryFailure.among(List.copyOf(reports.keySet()))
+                    .filter(first ->
+                            start.showsFailure(first.failure().property(), statuses, statuses.size() == tests.size()))
+                    .ifPresent(first -> progress.recordFailure(reports.get(first), OWN_CODE));
             screenThread.execute(() -> screen.finished(result));
         }
+    }
+
+    private static GradeReport.Test resultOf(GradeReport ofOneTest) {
+        return ofOneTest.allTests().findFirst().orElseThrow();
     }
 
     /**

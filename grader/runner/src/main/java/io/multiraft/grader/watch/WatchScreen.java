@@ -10,9 +10,11 @@ import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.PrintedLines;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
@@ -33,10 +35,10 @@ final class WatchScreen {
     /** A line of the compiler with a place, or below one. The notes follow the last such line. */
     private static final Pattern PART_OF_ERROR = Pattern.compile("\\.java:\\d+: |^[\\s^]");
 
-    /** Number of events of a model-based test that fit on the screen; the HTML page shows all events. */
-    private static final int MAX_EVENTS = 8;
+    /** Lines of a story that fit on the screen: a short one and its remarks. The HTML page shows all. */
+    private static final int MAX_EVENTS = Folding.MAX_EVENTS + 2;
 
-    /** The failure that is shown: the first one that was found. Its layer and page are null as long as they are unknown. */
+    /** The failure that is shown: the clearest one so far. Its layer and page are null as long as they are unknown. */
     private record Failure(
             String test,
             String title,
@@ -82,21 +84,32 @@ final class WatchScreen {
 
     void finished(GradeReport.Test test) {
         results.put(test.name(), test);
+        PrimaryFailure.among(tests.stream()
+                        .map(each -> results.get(each.name()))
+                        .filter(result -> result != null && result.status() == Status.FAILED)
+                        .toList())
+                .ifPresent(this::show);
+    }
+
+    private void show(GradeReport.Test test) {
         boolean isShown =
                 failure.filter(shown -> shown.test().equals(test.name())).isPresent();
-        if (test.status() == Status.FAILED && (isShown || failure.isEmpty())) {
-            shownHintLevels = Math.max(1, shownHintLevels);
-            failure = Optional.of(new Failure(
-                    test.name(),
-                    test.shownTitle(),
-                    test.failure().finding(),
-                    test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
-                    PrintedLines.of(home, test.failure()),
-                    test.failure().layer(),
-                    test.failure().picture() == null
-                            ? null
-                            : home.resolve(test.failure().picture())));
-        }
+        shownHintLevels = isShown ? Math.max(1, shownHintLevels) : 1;
+        failure = Optional.of(new Failure(
+                test.name(),
+                test.shownTitle(),
+                test.failure().finding(),
+                test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
+                PrintedLines.of(home, test.failure()),
+                test.failure().layer(),
+                test.failure().picture() == null
+                        ? null
+                        : home.resolve(test.failure().picture())));
+    }
+
+    /** The tests of the step, in the order of a report. Any thread may call this. */
+    List<TestCase> tests() {
+        return tests;
     }
 
     void ended() {

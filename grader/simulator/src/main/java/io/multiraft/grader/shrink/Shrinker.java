@@ -7,11 +7,13 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Shrinks a schedule that makes a test fail: first removes faults (delta debugging, A. Zeller and R. Hildebrandt,
- * 2002), then simplifies the environment and the remaining faults. Removing a fault also changes the order of later
+ * 2002), then simplifies the values, the environment and the remaining faults. Removing a fault also changes the order of later
  * messages, so that the failure may disappear although the fault was not necessary. Therefore most candidates are tried
  * with several seeds. The number of runs and events is limited, but not the time: the result depends only on the
  * schedule and on the code under test.
@@ -46,6 +48,17 @@ public final class Shrinker {
     /** The same for a candidate with a faster disk or fewer nodes. */
     private static final int FEW_ADDITIONAL_SEEDS = 2;
 
+    /** Parameters of the labs' workloads that make values large or odd. For each of them, 0 is legal and plain. */
+    private static final List<String> UNUSUAL_VALUES = List.of(
+            "firstTerm",
+            "firstCommands",
+            "binary",
+            "skippedSequences",
+            "valueBytes",
+            "addresses",
+            "gidBase",
+            "idleMicros");
+
     private static final long SECOND = 1_000_000;
 
     private final CandidateRunner runner;
@@ -66,7 +79,9 @@ public final class Shrinker {
     public static Schedule shrink(Schedule failing, long failedAtMicros, CandidateRunner runner, Limits limits) {
         Shrinker shrinker = new Shrinker(failing, failedAtMicros, runner, limits);
         shrinker.dropLateFaults();
+
         shrinker.dropFaults();
+        shrinker.simplifyValues();
         shrinker.simplifyEnvironment();
         shrinker.simplifyFaults();
         shrinker.dropFaults();
@@ -140,6 +155,16 @@ public final class Shrinker {
     }
 
     // ---- simplification -------------------------------------------------------------------------------------------
+
+    private void simplifyValues() {
+        for (String name : UNUSUAL_VALUES) {
+            if (smallest.workload(name, 0) != 0) {
+                Map<String, Long> workload = new HashMap<>(smallest.workload());
+                workload.put(name, 0L);
+                tryCandidate(smallest.withWorkload(workload), FEW_ADDITIONAL_SEEDS);
+            }
+        }
+    }
 
     private void simplifyEnvironment() {
         if (!smallest.network().equals(NetworkModel.RELIABLE)) {

@@ -38,6 +38,11 @@ public record Schedule(
         return new Schedule(seed, nodes, faultsEndMicros, network, disk, others, workload);
     }
 
+    /** A copy of this schedule with another workload. */
+    public Schedule withWorkload(Map<String, Long> other) {
+        return new Schedule(seed, nodes, faultsEndMicros, network, disk, faults, other);
+    }
+
     /** A copy of this schedule with another seed. */
     public Schedule withSeed(long other) {
         return new Schedule(other, nodes, faultsEndMicros, network, disk, faults, workload);

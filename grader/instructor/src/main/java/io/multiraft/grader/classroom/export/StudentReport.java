@@ -5,10 +5,10 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,14 +74,24 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
         return report.labs().stream().flatMap(lab -> lab.steps().stream()).toList();
     }
 
-    /** The first test that has failed in a run of its own; or else the first one that has not passed. */
+    /** The {@link PrimaryFailure} of the tests that have failed in a run of their own; or else the first that has not passed. */
     Optional<GradeReport.Test> firstFailure() {
         return steps().stream()
-                .flatMap(step -> step.tests().stream())
-                .filter(test -> test.failure() != null)
-                .min(Comparator.comparing(test -> test.status() != GradeReport.Status.FAILED
-                        || test.name().equals(HIDDEN_TESTS_NAME)
-                        || test.failure().wasSkipped()));
+                .flatMap(step ->
+                        PrimaryFailure.among(step.tests().stream()
+                                        .filter(StudentReport::hasFailedInOwnRun)
+                                        .toList())
+                                .stream())
+                .findFirst()
+                .or(() ->
+                        report.allTests().filter(test -> test.failure() != null).findFirst());
+    }
+
+    private static boolean hasFailedInOwnRun(GradeReport.Test test) {
+        return test.status() == GradeReport.Status.FAILED
+                && test.failure() != null
+                && !test.name().equals(HIDDEN_TESTS_NAME)
+                && !test.failure().wasSkipped();
     }
 
     /** What the student should know about {@code test}; empty if it has passed. */
@@ -183,7 +193,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                     null,
                     safe,
                     null,
-                    null);
+                    test.kind());
         }
     }
 }

@@ -4,8 +4,11 @@ package io.multiraft.grader.check.history;
 import io.multiraft.grader.text.Text;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the states in which the operation with the impossible result, the <i>offending operation</i>, could have been
@@ -78,7 +81,41 @@ record PossibleStatesSearch<S, I, O>(
                 lastOperation,
                 states.stream().map(model::stateText).toList(),
                 isExhaustive,
-                difference);
+                difference,
+                relatedOperations());
+    }
+
+    /**
+     * For a result that was possible earlier: the write that made it possible, the write that made it impossible, and the
+     * first operation from there on that returned before the offending call. For any other result: the last write.
+     */
+    private Map<Operation<?, ?>, Text> relatedOperations() {
+        List<Operation<I, O>> order = longestLinearization.stream()
+                .filter(each -> !each.equals(offendingOperation))
+                .toList();
+        int overwrite = order.size();
+        S state = model.initial();
+        for (int i = 0; i < order.size(); i++) {
+            if (model.step(state, offendingOperation.input(), offendingOperation.output())
+                    .isPresent()) {
+                overwrite = i;
+            }
+            state = model.step(state, order.get(i).input(), order.get(i).output())
+                    .orElse(state);
+        }
+        List<Operation<I, O>> later = order.subList(overwrite, order.size());
+        return Stream.of(
+                        order.stream()
+                                .limit(overwrite)
+                                .filter(each -> !model.isReadOnly(each.input(), each.output()))
+                                .reduce((earlier, last) -> last),
+                        later.stream().findFirst(),
+                        later.stream()
+                                .filter(each -> each.returnIndex() < offendingOperation.callIndex())
+                                .findFirst())
+                .flatMap(Optional::stream)
+                .distinct()
+                .collect(Collectors.toMap(each -> each, this::describe));
     }
 
     /** Adds the possible states to {@code states}; returns whether the search has found all of them. */

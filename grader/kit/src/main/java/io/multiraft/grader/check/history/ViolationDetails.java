@@ -3,7 +3,9 @@ package io.multiraft.grader.check.history;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.text.Text;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Why a history is not linearizable, as text that the model has provided.
@@ -13,12 +15,25 @@ import java.util.List;
  * @param states states in which the offending operation could have been executed
  * @param isExhaustive whether {@code states} contains all such states
  * @param mismatch how the result of the offending operation differs from the first possible state; may be empty
+ * @param related the few operations that the offending one contradicts, with their words
  */
-public record ViolationDetails(Text offending, Text last, List<Text> states, boolean isExhaustive, Text mismatch) {
+public record ViolationDetails(
+        Text offending,
+        Text last,
+        List<Text> states,
+        boolean isExhaustive,
+        Text mismatch,
+        Map<Operation<?, ?>, Text> related) {
     private static final int MAX_SHOWN_STATES = 3;
 
     public ViolationDetails {
         states = List.copyOf(states);
+        related = Map.copyOf(related);
+    }
+
+    /** Details that name no other operations. */
+    public ViolationDetails(Text offending, Text last, List<Text> states, boolean isExhaustive, Text mismatch) {
+        this(offending, last, states, isExhaustive, mismatch, Map.of());
     }
 
     /** Details with words that are not in the catalogue. */
@@ -37,8 +52,10 @@ public record ViolationDetails(Text offending, Text last, List<Text> states, boo
 
     Text describe(Verdict.NotLinearizable<?, ?> violation, TimeFormat timeFormat) {
         Operation<?, ?> operation = violation.offendingOperation();
-        List<? extends Operation<?, ?>> longest = violation.longestLinearization();
-        int total = violation.operations().size();
+        List<Text> others = related.keySet().stream()
+                .sorted(Comparator.comparingLong(Operation::callIndex))
+                .map(other -> describe(other, timeFormat))
+                .toList();
         return Text.sentences(
                 Text.of(
                         "history.impossible-result",
@@ -47,14 +64,18 @@ public record ViolationDetails(Text offending, Text last, List<Text> states, boo
                         timeFormat.format(operation.callTime()),
                         timeFormat.format(operation.returnTime()),
                         problem(violation.partition())),
-                last.isEmpty()
-                        ? Text.of("history.longest-order", longest.size(), total)
-                        : Text.of(
-                                "history.longest-order-ends",
-                                longest.size(),
-                                total,
-                                last,
-                                longest.get(longest.size() - 1).client()));
+                others.isEmpty() ? Text.EMPTY : Text.of("history.compare", Text.join("text.join.semicolon", others)));
+    }
+
+    private Text describe(Operation<?, ?> other, TimeFormat times) {
+        return other.isPending()
+                ? Text.of(
+                        "history.pending-operation", related.get(other), other.client(), times.format(other.callTime()))
+                : Text.of(
+                        "history.returned-operation",
+                        related.get(other),
+                        other.client(),
+                        times.format(other.returnTime()));
     }
 
     /** Why the result of the offending operation is impossible. */

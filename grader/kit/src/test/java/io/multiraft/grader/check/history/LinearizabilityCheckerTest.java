@@ -50,9 +50,8 @@ class LinearizabilityCheckerTest {
         assertThat(violation.explanation())
                 .isEqualTo(
                         "client 2: get(x) -> no such key, called at 0.000002 s, returned at 0.000003 s. No order of the "
-                                + "operations explains this result: x can only have been \"1\" at that point. The longest order "
-                                + "that was found for the earlier operations has 1 operation of 2 and ends with put(x, \"1\") "
-                                + "by client 1.");
+                                + "operations explains this result: x can only have been \"1\" at that point. "
+                                + "Compare it with put(x, \"1\") of client 1, which returned at 0.000001 s.");
     }
 
     @Example

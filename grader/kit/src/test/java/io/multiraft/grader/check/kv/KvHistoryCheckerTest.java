@@ -43,7 +43,7 @@ class KvHistoryCheckerTest {
         assertThatThrownBy(checker::checkLinearizable).isInstanceOfSatisfying(Violation.class, violation -> {
             assertThat(violation.property()).isEqualTo(Property.LINEARIZABILITY);
             assertThat(violation.finding().kind()).isEqualTo("history.impossible-result");
-            assertThat(violation.finding().valuesOf(Argument.Type.CLIENT)).containsExactly(2L, 1L);
+            assertThat(violation.finding().valuesOf(Argument.Type.CLIENT)).containsExactly(2L);
             assertThat(violation.finding().valuesOf(Argument.Type.KEY)).containsExactly("x");
             assertThat(violation.history())
                     .hasValueSatisfying(history -> assertThat(history.operations())

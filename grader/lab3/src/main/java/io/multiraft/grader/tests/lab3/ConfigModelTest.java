@@ -21,8 +21,10 @@ import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.text.Text;
@@ -39,8 +41,12 @@ import java.util.function.Consumer;
  * In step 3C, all versions are queried on both servers at the end.
  */
 final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
-    /** When n2 catches up, the transcript lists only so many of the commands, and the last one. */
-    private static final int MAX_LISTED_COMMANDS = 30;
+    private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
+            PlainValues.lowest(ConfigDimensions.GROUPS),
+            PlainValues.lowest(ConfigDimensions.BUCKETS),
+            PlainValues.lowest(ConfigDimensions.GID_BASE).called(PlainValues.SMALL_NUMBERS),
+            PlainValues.of(ConfigDimensions.ADDRESSES, ConfigDimensions.Addresses.PLAIN)
+                    .called("spec.plain-addresses"));
 
     /** A command of the log, and the reply of the first server that has executed it. */
     private record ExecutedCommand(ConfigCommand command, ConfigReply reply) {}
@@ -114,7 +120,15 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile) {
         Situation situation = ConfigDimensions.OF_APPLICATION.draw(trial.seed());
         return new RandomSteps<>(
-                profile.drawSteps(situation, trial.seed()), () -> new ConfigModelTest(trial, profile, situation));
+                profile.drawSteps(situation, trial.seed()),
+                situation,
+                PLAIN_VALUES,
+                plainer -> new ConfigModelTest(trial, profile, plainer));
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE.withRepetitive("config.executes-too");
     }
 
     @Override
@@ -295,9 +309,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
      */
     private void catchUp(int count) {
         for (int i = 0; i < count && n2.executedCount < n1.executedCount; i++) {
-            if (i > MAX_LISTED_COMMANDS) {
-                sentences().remove(sentences().size() - 1);
-            }
+
             ExecutedCommand next = log.get(n2.executedCount);
             ConfigReply reply = parse(n2.execute(next.command()).reply());
             n2.executedCount++;

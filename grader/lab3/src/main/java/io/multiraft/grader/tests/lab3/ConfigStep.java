@@ -3,6 +3,8 @@ package io.multiraft.grader.tests.lab3;
 
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.Plain;
+import io.multiraft.grader.spec.PlainValues;
 import java.util.function.Supplier;
 
 /** A step of a {@link ConfigModelTest}. */
@@ -22,7 +24,12 @@ sealed interface ConfigStep {
     record LeaveMost(int remaining) implements ConfigStep {}
 
     /** n1 executes Moves until the latest version is {@code version}. */
-    record MoveUntil(int version) implements ConfigStep {}
+    record MoveUntil(
+            @Plain(
+                    value = {"2", "3", "10"},
+                    phrase = "spec.few-versions")
+            int version)
+            implements ConfigStep {}
 
     /** n1 executes an earlier command again, as if another client had sent it. */
     record Repeat(Pick command) implements ConfigStep {}
@@ -34,13 +41,15 @@ sealed interface ConfigStep {
     record QueryAfterLatest(int distance) implements ConfigStep {}
 
     /** n1 is asked for a version with a special number. */
-    record QueryNumber(long version) implements ConfigStep {}
+    record QueryNumber(
+            @Plain(value = "999", phrase = PlainValues.SMALL_NUMBERS)
+            long version) implements ConfigStep {}
 
     /** n1 executes a query that was received by a server with another number of buckets. */
     record QueryWithOtherBucketCount() implements ConfigStep {}
 
     /** n2 executes the next commands of the log. */
-    record CatchUp(int commands) implements ConfigStep {}
+    record CatchUp(@Plain("1") int commands) implements ConfigStep {}
 
     /** A server restarts. */
     record Restart(Pick server) implements ConfigStep {}

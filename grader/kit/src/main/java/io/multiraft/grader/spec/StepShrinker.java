@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Searches for the shortest and plainest input with which a {@link ModelBasedTest} fails in the same way. The number of
+ * events is limited, but not the time, so the result depends only on the input and on the code under test.
+ */
+final class StepShrinker<S> {
+    /** Limits the time for shrinking to about a second. */
+    private static final long MAX_EVENTS = 200_000;
+
+    /** What a sentence costs if there is no simulation that counts events. */
+    private static final long EVENTS_PER_SENTENCE = 10;
+
+    /** What it costs to set up a test. */
+    private static final long EVENTS_PER_EXECUTION = 200;
+
+    /** With more steps, there are too many pairs to try. */
+    private static final int MAX_STEPS_FOR_PAIRS = 12;
+
+    private final Function<TestInput<S>, TestExecution<S>> executor;
+    private final List<PlainValues<?>> plainValues;
+    private final Set<TestInput<S>> tried = new HashSet<>();
+    private TestExecution<S> smallest;
+    private long events;
+
+    StepShrinker(
+            TestExecution<S> failed,
+            List<PlainValues<?>> plainValues,
+            Function<TestInput<S>, TestExecution<S>> executor) {
+        this.smallest = failed;
+        this.plainValues = plainValues;
+        this.executor = executor;
+    }
+
+    /** Each kind of change can make another one possible, so all are repeated until none succeeds. */
+    TestInput<S> shrink() {
+        TestInput<S> before;
+        do {
+            before = input();
+            simplifySituation();
+            skipParts();
+            removeSteps();
+            simplifySteps();
+            if (input().equals(before)) {
+                removePair();
+            }
+        } while (!input().equals(before));
+        return input();
+    }
+
+    /** Phrases for the plain values with which the shrunk input passes the test. */
+    List<Text> valuesThatPass() {
+        Map<TestInput<S>, Text> candidates = new LinkedHashMap<>();
+        for (PlainValues<?> plain : plainValues) {
+            plain.plainerThan(input().situation()).stream()
+                    .findFirst()
+                    .ifPresent(situation -> candidates.put(input().in(situation), plain.phrase()));
+        }
+        for (int i = 0; i < input().steps().size(); i++) {
+            for (StepChange change : StepChange.of(input().steps().get(i))) {
+                candidates.put(input().with(i, change), change.phrase());
+            }
+        }
+        Set<Text> phrases = new LinkedHashSet<>();
+        candidates.forEach((candidate, phrase) -> {
+            if (!phrase.isEmpty()
+                    && !phrases.contains(phrase)
+                    && executor.apply(candidate.withAllParts()).hasPassed()) {
+                phrases.add(phrase);
+            }
+        });
+        return List.copyOf(phrases);
+    }
+
+    private TestInput<S> input() {
+        return smallest.input();
+    }
+
+    /** Fewer steps can make a longer story, if the checks after the last step must then find the bug. */
+    private boolean tryShorter(TestInput<S> candidate) {
+        return tryInput(
+                candidate,
+                execution -> execution.story().size() <= smallest.story().size());
+    }
+
+    private boolean tryInput(TestInput<S> candidate, Predicate<TestExecution<S>> isBetter) {
+        if (events >= MAX_EVENTS || candidate.equals(input()) || !tried.add(candidate)) {
+            return false;
+        }
+        TestExecution<S> execution = executor.apply(candidate);
+        ModelBasedTest<S> test = execution.test();
+        events += EVENTS_PER_EXECUTION
+                + test.simulation()
+                        .map(Simulation::eventCount)
+                        .orElse(test.sentences().size() * EVENTS_PER_SENTENCE);
+        boolean isAccepted = execution.failsLike(smallest) && isBetter.test(execution);
+        if (isAccepted) {
+            smallest = execution;
+        }
+        return isAccepted;
+    }
+
+    private void simplifySituation() {
+        for (PlainValues<?> plain : plainValues) {
+            for (Situation situation : plain.plainerThan(input().situation())) {
+                if (tryInput(input().in(situation), execution -> true)
+                        || tryShorter(input().in(situation).withAllParts())) {
+                    break;
+                }
+            }
+        }
+    }
+
+    private void skipParts() {
+        smallest.test().executedParts().forEach(part -> tryShorter(input().skipping(part)));
+    }
+
+    private void removeSteps() {
+        for (int size = input().steps().size(); size > 0; size /= 2) {
+            int from = 0;
+            while (from < input().steps().size()) {
+                if (!tryShorter(input().without(from, size))) {
+                    from += size;
+                }
+            }
+        }
+    }
+
+    /** Two steps may cancel each other out, such as a request and its reply. */
+    private void removePair() {
+        int size = input().steps().size();
+        for (int second = 1; second < size && size <= MAX_STEPS_FOR_PAIRS; second++) {
+            for (int first = 0; first < second; first++) {
+                if (tryShorter(input().without(second, 1).without(first, 1))) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private void simplifySteps() {
+        for (int i = 0; i < input().steps().size(); i++) {
+            for (StepChange change : StepChange.of(input().steps().get(i))) {
+                if (change.to().equals(Pick.FIRST)) { // several steps may need the same client or key
+                    tryShorter(input().withSteps(input().steps().stream()
+                            .map(step -> change.applyTo(step, /* allPicks= */ true))
+                            .toList()));
+                }
+                tryShorter(input().with(i, change));
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.TodoException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A finished execution of a {@link ModelBasedTest}. */
+record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<RuntimeException> failure) {
+    private static final Set<Property> VISIBLE_TO_CLIENTS = Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE);
+
+    /** Executes {@code input} with a fresh {@code test}. */
+    static <S> TestExecution<S> of(TestInput<S> input, ModelBasedTest<S> test) {
+        test.skip(input.skippedParts());
+        try {
+            test.execute(input.steps());
+            return new TestExecution<>(input, test, Optional.empty());
+        } catch (RuntimeException e) {
+            return new TestExecution<>(input, test, Optional.of(e));
+        }
+    }
+
+    boolean hasPassed() {
+        return failure.isEmpty();
+    }
+
+    boolean reachedUnwrittenCode() {
+        return failure.filter(e -> e instanceof TodoException || e.getCause() instanceof TodoException)
+                .isPresent();
+    }
+
+    Optional<Violation> violation() {
+        return failure.filter(Violation.class::isInstance).map(Violation.class::cast);
+    }
+
+    /** Whether both have violated the same property, or have thrown the same type of exception. */
+    boolean failsLike(TestExecution<S> other) {
+        return !reachedUnwrittenCode()
+                && failure.map(Object::getClass).equals(other.failure.map(Object::getClass))
+                && violation().map(Violation::property).equals(other.violation().map(Violation::property));
+    }
+
+    /** Whether clients get wrong results here, by the property that {@code other} violates or endangers. */
+    boolean showsHarmOf(TestExecution<S> other) {
+        Optional<Property> harm = violation().map(Violation::property).filter(VISIBLE_TO_CLIENTS::contains);
+        return harm.isPresent()
+                && (failsLike(other) || harm.equals(other.violation().flatMap(Violation::alsoViolated)));
+    }
+
+    /** The events as the report lists them. */
+    List<Text> story() {
+        return test.folding()
+                .apply(
+                        test.sentences(),
+                        violation().map(found -> found.finding().facts()).orElse(Text.EMPTY));
+    }
+}
