@@ -101,6 +101,15 @@ test("every page loads from this host alone, draws its diagrams, and has no brok
 });
 
 for (const folder of ["", "zh/"]) {
+  test(`a handout in /${folder} shows its pictures and rules, and folds its recipes`, async () => {
+    await open(`${folder}lab1-raft.html`);
+    const visible = await page.locator(".vp-doc").innerText();
+    assert.match(visible, /1A\.11/);
+    assert.doesNotMatch(visible, /resetElectionTimer|<\/|:::|\{\.rule/);
+    assert.match(await page.locator(".vp-doc details").first().textContent(), /resetElectionTimer/);
+    assert.equal(await page.locator(".vp-doc img").evaluateAll((all) => all.filter((image) => image.naturalWidth).length), 4);
+  });
+
   for (const words of ["选举", "snapshot", ...(folder ? ["选举定时器"] : [])]) {
     test(`a search for ${words} in /${folder} finds the handout of lab 1`, async () => {
       await open(folder);
