@@ -61,6 +61,13 @@ class WatchScreenTest {
     }
 
     @Test
+    void aShortFailureReplacesALongOne() {
+        screen.finished(failed(TESTS.get(0), "a ".repeat(300)));
+        screen.finished(failed(TESTS.get(1), "n1 voted twice"));
+        assertThat(screen.failedTest()).contains(TESTS.get(1));
+    }
+
+    @Test
     void hintsAppearOneByOne() {
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
         assertThat(text()).contains("?").doesNotContain("rule 9 of");

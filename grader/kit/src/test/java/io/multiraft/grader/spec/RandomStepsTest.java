@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.multiraft.grader.campaign.Dimension;
+import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RandomStepsTest {
@@ -19,6 +27,63 @@ class RandomStepsTest {
         assertThatThrownBy(() -> steps.execute(test -> {}, false))
                 .isInstanceOf(Violation.class)
                 .hasMessageContainingAll("passed in another one", "a wrong reply");
+    }
+
+    private static final Dimension<Long> BASE = Dimension.of("base", 0L, 300L, 1L << 40);
+
+    private record Write(Pick key, @Plain("1") int value) {}
+
+    @Test
+    void valuesThatTheBugDoesNotNeedBecomePlain() {
+        assertThat(storyIfBugNeeds(0)).containsExactly("0=1", "0=1");
+    }
+
+    @Test
+    void aNumberThatTheBugNeedsStaysAndIsPointedOut() {
+        assertThat(storyIfBugNeeds(256))
+                .containsExactly(
+                        "300=1", "300=1", "(The values matter: the test passes with small, positive numbers.)");
+    }
+
+    /** The bug is in the second write to a key that is at least {@code minKey}. */
+    private static List<String> storyIfBugNeeds(long minKey) {
+        List<Write> steps = List.of(new Write(new Pick(17), 5), new Write(new Pick(4), 6), new Write(new Pick(27), 7));
+        List<ModelBasedTest<Write>> reported = new ArrayList<>();
+        RandomSteps<Write> random = new RandomSteps<>(
+                steps,
+                Situation.EMPTY.with(BASE, 1L << 40),
+                List.of(PlainValues.lowest(BASE).called(PlainValues.SMALL_NUMBERS)),
+                situation -> new ModelBasedTest<Write>() {
+                    @Override
+                    public void execute(List<Write> writes) {
+                        optionally("noise", () -> record("noise"));
+                        Set<Long> keys = new HashSet<>();
+                        for (Write write : writes) {
+                            long key = situation.get(BASE) + write.key().below(10);
+                            record(key + "=" + write.value());
+                            Violation.unless(keys.add(key) || key < minKey, Property.PROTOCOL, () -> "lost");
+                        }
+                    }
+
+                    @Override
+                    public Optional<Simulation> simulation() {
+                        return Optional.empty();
+                    }
+                });
+        assertThatThrownBy(() -> random.execute(reported::add, true)).hasMessage("lost.");
+        return reported.get(0).transcript();
+    }
+
+    @Test
+    void onlyALongStoryLosesItsRepetitionsAndNeverItsLastEvent() {
+        Folding folding = Folding.NONE.withRepetitive("spec.time-passed");
+        List<Text> waits = IntStream.rangeClosed(1, 9)
+                .mapToObj(millis -> Text.of("spec.time-passed", millis))
+                .toList();
+        assertThat(folding.apply(waits.subList(0, 8), Text.EMPTY)).hasSize(8);
+        assertThat(folding.apply(waits, Text.EMPTY))
+                .map(Text::toString)
+                .containsExactly("After similar events: 9 ms pass.");
     }
 
     private final class FailsOnce extends ModelBasedTest<String> {

@@ -228,13 +228,15 @@ final class ReadJudge implements Observer {
         require(!hasBeenLeaderSinceArrival, Property.LIVENESS, leaderRejectsRead);
         Optional<String> namedLeader = result.leaderHint().map(Object::toString);
         Supplier<Text> readNamesItself = () -> Text.of("raft-spec.read-names-itself", read.number);
-        require(!namedLeader.equals(Optional.of("n1")), Property.LIVENESS, readNamesItself);
+        Violation.require(
+                !namedLeader.equals(Optional.of("n1")), Property.PROTOCOL, Property.LIVENESS, readNamesItself);
         Optional<String> known = read.stateAtArrival.leader();
         Supplier<Text> wrongLeader = () -> namedLeader.isPresent()
                 ? Text.of("raft-spec.read-names-wrong-leader", known.orElseThrow(), namedLeader.get(), read.number)
                 : Text.of("raft-spec.read-names-no-leader", known.orElseThrow(), read.number);
         boolean mustNameLeader = read.stateAtArrival.role() != Role.LEADER && known.isPresent();
-        require(!mustNameLeader || namedLeader.equals(known), Property.LIVENESS, wrongLeader);
+        Violation.require(
+                !mustNameLeader || namedLeader.equals(known), Property.PROTOCOL, Property.LIVENESS, wrongLeader);
     }
 
     /**

@@ -455,13 +455,18 @@ final class ClientJudge implements Observer {
                     LIVENESS,
                     () -> Text.of(
                             "kv-spec.client-gives-up-early", name, latency / MILLI, deadline / MILLI, gaveUp.reason()));
-            require(!gaveUp.reason().isBlank(), LIVENESS, () -> Text.of("kv-spec.client-gives-no-reason", name));
+            require(
+                    !gaveUp.reason().isBlank(),
+                    PROTOCOL,
+                    LIVENESS,
+                    () -> Text.of("kv-spec.client-gives-no-reason", name));
             // an attempt that began while the bucket had a group needs time to end, plus two backoffs
             long sinceMicros =
                     command.submittedMicros() + (command.attempts().isEmpty() ? 0 : latency - 3 * attemptTimeout);
             String required = cluster.requiredReason(command.command(), sinceMicros);
             require(
                     isRetryUseless || gaveUp.reason().contains(required),
+                    PROTOCOL,
                     LIVENESS,
                     () -> Text.of("kv-spec.client-gives-wrong-reason", name, gaveUp.reason(), required));
             return;

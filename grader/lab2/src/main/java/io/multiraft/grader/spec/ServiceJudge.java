@@ -213,6 +213,7 @@ final class ServiceJudge {
             int size = request.command().command().getSerializedSize();
             require(
                     size > limit && tooLarge.limitBytes() == limit,
+                    PROTOCOL,
                     SIZE_BUDGET,
                     () -> Text.of(
                             "kv-spec.wrong-too-large",
@@ -237,6 +238,7 @@ final class ServiceJudge {
         Optional<String> known = request.arrival().leader().map(Object::toString);
         require(
                 !hint.equals(Optional.of(member)) || isLeader,
+                PROTOCOL,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.hint-names-itself", member, request.text()));
         require(
@@ -497,6 +499,7 @@ final class ServiceJudge {
                         "kv-spec.log-not-compacted", member.address(), kept, MAX_LOG_RATIO * limit, MAX_LOG_RATIO));
         require(
                 member.compactions() <= 2 + 4 * applied / limit,
+                PROTOCOL,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.compacted-too-often", member.address(), member.compactions(), applied, limit));
     }

@@ -324,7 +324,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ---- the group --------------------------------------------------------------------------------------------------
 
     private void elect(GroupMember member) {
-        record(Text.of("kv-spec.becomes-leader", member.address(), group.term() + 1));
+        long term = group.term() + (member.isLeader() ? 2 : 1); // a leader is deposed first
+
+        record(Text.of("kv-spec.becomes-leader", member.address(), term));
         members.stream()
                 .filter(other -> other != member && other.isLeader())
                 .forEach(deposed -> recordResult(Text.of("kv-spec.does-not-know", deposed.address())));

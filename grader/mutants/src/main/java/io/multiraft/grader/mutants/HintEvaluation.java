@@ -189,7 +189,7 @@ public final class HintEvaluation {
                 }
                 if (runner.run(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
                         instanceof RunOutcome.Failure outcome) {
-                    killed |= patch.expected().contains(outcome.property());
+                    killed |= MutantEvaluation.properties(outcome).anyMatch(patch.expected()::contains);
                     SingleFailure failed = new SingleFailure(slice.test(), classes, outcome);
                     failures.put(failed.briefResult(home, runner.workers()), failed);
                     chosen = PrimaryFailure.among(List.copyOf(failures.keySet()));

@@ -87,7 +87,7 @@ public final class MutantEvaluation {
     }
 
     /** The violated property, and those that were violated as a consequence. */
-    private static Stream<Property> properties(RunOutcome outcome) {
+    static Stream<Property> properties(RunOutcome outcome) {
         return outcome instanceof RunOutcome.FailedInRun failure
                 ? Stream.concat(Stream.of(failure.property()), failure.consequences().stream())
                 : Stream.ofNullable(outcome.property());

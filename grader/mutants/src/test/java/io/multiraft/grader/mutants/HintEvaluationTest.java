@@ -16,9 +16,13 @@ class HintEvaluationTest {
     private static final Result GOOD = result(true, Fit.RIGHT, Marks.EVENTS, List.of());
 
     private static Result result(boolean killed, Fit fit, Marks page, List<String> english) {
+        return result("lab1", 8, killed, fit, page, english);
+    }
+
+    private static Result result(String lab, int events, boolean killed, Fit fit, Marks page, List<String> english) {
         return new Result(
                 "id",
-                "lab1",
+                lab,
                 "1A",
                 List.of(),
                 killed,
@@ -28,7 +32,7 @@ class HintEvaluationTest {
                 null,
                 null,
                 null,
-                new StorySize(1, 1, false),
+                new StorySize(events, 1, false),
                 null,
                 null,
                 page,
@@ -47,6 +51,14 @@ class HintEvaluationTest {
 
         assertThat(meetsGoal(9, unspecific)).isTrue();
         assertThat(meetsGoal(8, unspecific)).isFalse();
+    }
+
+    @Test
+    void oneStoryInTenMayBeLongInEachLab() {
+        assertThat(meetsGoal(9, result("lab1", 9, true, Fit.RIGHT, Marks.EVENTS, List.of())))
+                .isTrue();
+        assertThat(meetsGoal(99, result("lab2", 9, true, Fit.RIGHT, Marks.EVENTS, List.of())))
+                .isFalse();
     }
 
     @Test

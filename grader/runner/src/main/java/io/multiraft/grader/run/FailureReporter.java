@@ -19,9 +19,12 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Describes a failed run so that a student can understand it: the smallest fault schedule found that causes the same
@@ -149,10 +152,12 @@ final class FailureReporter {
     }
 
     private static List<Text> numbered(List<Text> transcript) {
-        return IntStream.range(0, transcript.size())
-                .mapToObj(i -> transcript.get(i).has(RandomSteps.REMARK)
-                        ? transcript.get(i)
-                        : Text.of("run.numbered", i + 1, transcript.get(i)))
+        Map<Boolean, List<Text>> isRemark =
+                transcript.stream().collect(Collectors.partitioningBy(line -> line.has(RandomSteps.REMARK)));
+        List<Text> events = isRemark.get(false);
+        return Stream.concat(
+                        IntStream.range(0, events.size()).mapToObj(i -> Text.of("run.numbered", i + 1, events.get(i))),
+                        isRemark.get(true).stream())
                 .toList();
     }
 

@@ -41,6 +41,37 @@ final class PrimaryFailureTest {
     }
 
     @Test
+    void aShortExplanationComesBeforeALongOneOrOneWithLargeNumbers() {
+        GradeReport.Test brief = explained("brief", TestKind.SCENARIO, "two words");
+        for (String facts : List.of("a ".repeat(201), "term 4611686018427387902")) {
+            GradeReport.Test unclear = explained("unclear", TestKind.MODEL_BASED, facts);
+            assertThat(primaryFailure(unclear, brief)).isEqualTo("brief");
+            assertThat(PrimaryFailure.canReplace(TestKind.SCENARIO, unclear)).isTrue();
+        }
+        assertThat(primaryFailure(explained("longer", TestKind.SCENARIO, "just three words"), brief))
+                .isEqualTo("brief");
+    }
+
+    @Test
+    void theEarliestTaskComesFirstWhateverItsLength() {
+        assertThat(primaryFailure(
+                        explained("first", TestKind.TASK, "a ".repeat(201)),
+                        explained("second", TestKind.TASK, "word")))
+                .isEqualTo("first");
+    }
+
+    @Test
+    void storedResultsWithoutKindsAreComparedBySize() {
+        assertThat(primaryFailure(explained("longer", null, "two words"), explained("brief", null, "word")))
+                .isEqualTo("brief");
+    }
+
+    private static GradeReport.Test explained(String name, TestKind kind, String facts) {
+        GradeReport.Failure failure = GradeReport.Failure.of(Text.verbatim(facts));
+        return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, "1B", kind);
+    }
+
+    @Test
     void passedTestsAreNotFailures() {
         GradeReport report = report(passedTest());
         assertThat(PrimaryFailure.of(report)).isEmpty();

@@ -283,6 +283,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 bucketsOfReceiver == nBuckets
                         || (reply.getMessage().contains(Integer.toString(nBuckets))
                                 && reply.getMessage().contains(Integer.toString(bucketsOfReceiver))),
+                Property.PROTOCOL,
                 Property.CONFIG_HISTORY,
                 () -> Text.of("config.reason-without-counts", nBuckets, bucketsOfReceiver, reply.getMessage()));
     }

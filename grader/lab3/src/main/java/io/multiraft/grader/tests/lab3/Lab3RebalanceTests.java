@@ -26,7 +26,30 @@ import java.util.stream.LongStream;
 /** Tests the rebalancer, a pure function of two arguments: the owner of each bucket, and the set of groups. */
 final class Lab3RebalanceTests {
 
+    /** Reports a wrong result with the smallest input found, unless it depends on earlier calls. */
     private static List<Long> rebalanceAndCheck(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
+        RebalancerInput input = new RebalancerInput(List.copyOf(before), List.copyOf(gids));
+        try {
+            return check(rebalancer, before, gids, action);
+        } catch (RuntimeException e) {
+            throw input.smallestFailure(smaller ->
+                            check(rebalancer, smaller.newOwners(), smaller.newGids(), Text.of("config.rebalancing")))
+                    .orElse(e);
+        }
+    }
+
+    private static void checkReverseOrder(Rebalancer rebalancer, RebalancerInput input) {
+        List<Long> reversed = new ArrayList<>(input.gids());
+        Collections.reverse(reversed);
+        List<Long> first = List.copyOf(rebalancer.rebalance(input.newOwners(), input.newGids()));
+        List<Long> again = rebalancer.rebalance(input.newOwners(), new LinkedHashSet<>(reversed));
+        require(
+                first.equals(again),
+                Property.DETERMINISM,
+                () -> Text.of("config.result-varies", first, again, reversed));
+    }
+
+    private static List<Long> check(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
         List<Long> beforeCopy = List.copyOf(before);
         Set<Long> gidsCopy = Set.copyOf(gids);
         List<Long> after = rebalancer.rebalance(before, gids);
@@ -142,6 +165,11 @@ final class Lab3RebalanceTests {
         Rebalancer rebalancer = trial.rebalancer();
         Text action = Text.of("config.rebalancing");
         List<Long> first = List.copyOf(rebalanceAndCheck(rebalancer, owners, new LinkedHashSet<>(gids), action));
+        new RebalancerInput(owners, gids)
+                .smallestFailure(input -> checkReverseOrder(rebalancer, input))
+                .ifPresent(failure -> {
+                    throw failure;
+                });
         for (int i = 0; i < 6; i++) {
             Collections.shuffle(gids, shuffleRandom);
             // a new rebalancer must compute the same result as one that has been used before
