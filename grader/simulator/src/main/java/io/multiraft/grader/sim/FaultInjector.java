@@ -58,10 +58,15 @@ public final class FaultInjector {
     public void plan(Schedule schedule) {
         schedule.faults().forEach(fault -> simulation.at(fault.atMicros(), () -> begin(fault, null)));
         simulation.at(schedule.faultsEndMicros(), () -> {
-            healed = true;
-            pendingTriggers.clear();
+            cancel();
             simulation.healAll();
         });
+    }
+
+    /** From now on, no planned fault begins or ends. */
+    void cancel() {
+        healed = true;
+        pendingTriggers.clear();
     }
 
     /** Schedules a single fault; its {@link Fault#atMicros()} is counted from now. */

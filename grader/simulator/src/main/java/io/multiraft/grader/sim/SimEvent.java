@@ -4,8 +4,10 @@ package io.multiraft.grader.sim;
 /**
  * An event in the simulator's queue. Events are ordered by time, then by rank, then by sequence number. Disk events
  * have the lower rank, so that they precede all other events of the same time.
+ *
+ * @param message the message that arrives; null for other events
  */
-record SimEvent(long time, int rank, long sequence, Runnable action) implements Comparable<SimEvent> {
+record SimEvent(long time, int rank, long sequence, Runnable action, Message message) implements Comparable<SimEvent> {
     static final int DISK = 0;
     static final int OTHER = 1;
 

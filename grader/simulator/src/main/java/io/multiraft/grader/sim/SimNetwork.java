@@ -119,6 +119,11 @@ final class SimNetwork {
     /** Ends all faults of the network. From now on each message is delivered exactly once, after a short delay. */
     void becomeReliable() {
         links.values().forEach(outgoing -> outgoing.values().forEach(link -> link.cutCount = 0));
+        endRandomFaults();
+    }
+
+    /** Ends all faults except the cuts of links. */
+    void endRandomFaults() {
         interceptors.clear();
         activeFaults.clear();
         current = new NetworkModel(base.delayMinMicros(), Math.min(base.delayMaxMicros(), 5_000), 0, 0, 0, 0);

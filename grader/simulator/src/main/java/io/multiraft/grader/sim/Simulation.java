@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated run: nodes, their disks and the network in virtual time. A single thread processes the events of a queue.
@@ -63,6 +64,8 @@ public final class Simulation {
     private Deque<Runnable> deferredFaults;
 
     private final PriorityQueue<SimEvent> queue = new PriorityQueue<>();
+    /** The queue, until a {@link ManualControl} takes over. */
+    private Consumer<SimEvent> newEvents = queue::add;
 
     /** Sync times that a test or a fault has set, by node. The sync times of other nodes are random. */
     private final Map<Address, Long> fixedSyncMicros = new LinkedHashMap<>();
@@ -79,6 +82,7 @@ public final class Simulation {
     private long now;
     private long nextSequence;
     private long eventCount;
+    private long lastEvent = Long.MAX_VALUE;
     private long sentBytes;
     private long lastMessageId;
 
@@ -152,7 +156,7 @@ public final class Simulation {
     }
 
     private void schedule(long time, int rank, Runnable action) {
-        queue.add(new SimEvent(time, rank, nextSequence++, action));
+        newEvents.accept(new SimEvent(time, rank, nextSequence++, action, null));
     }
 
     /** Schedules an action that is dropped if {@code node} crashes before that time. */
@@ -185,13 +189,36 @@ public final class Simulation {
                 now = Math.max(now, deadlineMicros);
                 return condition.getAsBoolean();
             }
+            if (eventCount >= lastEvent) {
+                throw new ManualControl.Stopped();
+            }
             queue.remove();
-            now = next.time();
-            eventCount++;
-            checkBudget();
-            next.action().run();
+            process(next.time(), next.action());
         }
         return true;
+    }
+
+    void process(long time, Runnable event) {
+        now = time;
+        eventCount++;
+        checkBudget();
+        event.run();
+    }
+
+    void stopAfter(long event) {
+        lastEvent = event;
+    }
+
+    /** Passes the queued events, in their order, and all later ones to {@code receiver}. */
+    void divertEvents(Consumer<SimEvent> receiver) {
+        newEvents = receiver;
+        while (!queue.isEmpty()) {
+            receiver.accept(queue.remove());
+        }
+    }
+
+    void wrapObservers(UnaryOperator<Observer> wrapper) {
+        observers.replaceAll(wrapper);
     }
 
     private void checkBudget() {
@@ -204,7 +231,7 @@ public final class Simulation {
 
     // ---- events of nodes ------------------------------------------------------------------------------------------
 
-    private void receive(Message message) {
+    void receive(Message message) {
         ScriptedPeer peer = scriptedPeers.isEmpty() ? null : scriptedPeers.get(message.to());
         if (peer != null) {
             if (recorder != null) {
@@ -234,11 +261,15 @@ public final class Simulation {
         }
         state.queuedAt = SimNode.TimerState.NEVER;
         if (state.due == now) {
-            state.due = SimNode.TimerState.NEVER;
-            handleOrQueue(node, new SimNode.MailboxEntry(new NodeEvent.TimerFired(name), null));
+            expire(node, name);
         } else {
             scheduleTimer(node, name, state);
         }
+    }
+
+    void expire(SimNode node, String timer) {
+        node.timer(timer).due = SimNode.TimerState.NEVER;
+        handleOrQueue(node, new SimNode.MailboxEntry(new NodeEvent.TimerFired(timer), null));
     }
 
     private void setTimer(SimNode node, NodeEffect.SetTimer timer) {
@@ -568,11 +599,12 @@ public final class Simulation {
     }
 
     private void deliverAfter(long delay, Message message, SimNetwork.LinkState link) {
-        schedule(now + delay, SimEvent.OTHER, () -> {
+        Runnable arrival = () -> {
             if (!link.isCut()) {
                 receive(message);
             }
-        });
+        };
+        newEvents.accept(new SimEvent(now + delay, SimEvent.OTHER, nextSequence++, arrival, message));
         if (recorder != null) {
             recorder.onEnRoute(message, now + delay);
         }
