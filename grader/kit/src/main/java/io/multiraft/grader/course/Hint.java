@@ -108,7 +108,8 @@ public record Hint(String id, JsonNode table) {
                 places.isEmpty() ? Text.EMPTY : Text.of("course.see", Text.join("text.join.and", places)));
     }
 
-    private static Text placeOf(String rule) {
+    /** Where the handout has {@code rule}, for example {@code 1A.9}. */
+    public static Text placeOf(String rule) {
         String[] stepAndNumber = rule.split("\\.", 2);
         LabStep step = LabStep.named(stepAndNumber[0]);
         return stepAndNumber[1].matches("\\d+")

@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  * @param <R> type of their results
  */
 public final class ClientNode<C extends Message, R> {
-    private static final String EXECUTE = "execute";
+    /** The task that executes its argument as a command. */
+    public static final String EXECUTE = "execute";
 
     private final Simulation simulation;
     private final Address address;

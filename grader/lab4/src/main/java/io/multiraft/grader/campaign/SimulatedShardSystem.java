@@ -109,12 +109,22 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     /** Creates a system whose nodes are not booted yet. */
     public SimulatedShardSystem(
             Simulation simulation, Implementations implementations, Topology topology, ShardOptions options) {
+        this(simulation, implementations, topology, options, CONFIG_SERVERS);
+    }
+
+    /** Creates a system with another number of config servers. */
+    public SimulatedShardSystem(
+            Simulation simulation,
+            Implementations implementations,
+            Topology topology,
+            ShardOptions options,
+            int configServerCount) {
         this.simulation = simulation;
         this.implementations = implementations;
         this.topology = topology;
         this.options = options;
         this.trackedKeys = new TrackedKeys(topology.nBuckets());
-        this.configServers = createGroup("config", "cfg", CONFIG_SERVERS);
+        this.configServers = createGroup("config", "cfg", configServerCount);
         this.configs = new KnownConfigs(configServers.servers(), ADMIN);
         simulation.addObserver(configs);
         for (long gid : topology.gids()) {
@@ -186,6 +196,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                 simulation.addNode(server, harness.serverFactory(gid, group.servers()));
             }
         });
+    }
+
+    /** Lets the oracles track the key of a command whose client was not added with {@link #addClient}. */
+    public void track(KvCommand command) {
+        trackedKeys.track(command);
     }
 
     /** Adds a client under test. */

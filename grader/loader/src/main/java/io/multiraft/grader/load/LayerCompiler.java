@@ -182,6 +182,18 @@ public final class LayerCompiler {
         }
     }
 
+    /** The packages in {@code folder} of a published reference, which has a subfolder with the name of each. */
+    public List<CompiledPackage> extract(Path file, String folder) {
+        ReferenceJar jar = new ReferenceJar(file, folder.replace('/', '.'));
+        Path root = Path.of(
+                cached(jar.packageName(), jar.hash(), jar::extractClasses).folder(), folder);
+        return (Files.isDirectory(root) ? FileAccess.list(root) : List.<Path>of())
+                .stream()
+                        .map(classes -> new CompiledPackage(
+                                classes.toString(), classes.getFileName().toString()))
+                        .toList();
+    }
+
     /** Writes the classes of a package into a folder. */
     private interface ClassSource {
         void writeTo(Path folder) throws IOException;

@@ -57,6 +57,14 @@ public record ReferenceJar(Path file, String packageName) {
      * @throws ImplementationException if the jar contains no reference of this lab
      */
     void extract(Path folder) throws IOException {
+        if (extractClasses(folder) == 0) {
+            throw new ImplementationException(
+                    ImplementationException.Kind.NOT_FOUND, Text.of("load.empty-reference", file, packageName));
+        }
+    }
+
+    /** Extracts the classes into {@code folder}, and returns their number. */
+    int extractClasses(Path folder) throws IOException {
         String prefix = packageName.replace('.', '/') + "/";
         int classes = 0;
         try (InputStream content = Files.newInputStream(file);
@@ -72,9 +80,6 @@ public record ReferenceJar(Path file, String packageName) {
                 }
             }
         }
-        if (classes == 0) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.NOT_FOUND, Text.of("load.empty-reference", file, packageName));
-        }
+        return classes;
     }
 }

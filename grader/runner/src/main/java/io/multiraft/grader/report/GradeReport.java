@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +49,17 @@ public record GradeReport(
     public GradeReport(
             long score, long max, long seed, Map<String, String> layers, List<String> notes, List<Lab> labs) {
         this(score, max, seed, layers, notes, labs, List.of());
+    }
+
+    /** This report with one more step, at the end of {@code lab}. */
+    public GradeReport with(String lab, Step step) {
+        Map<String, Lab> all = new TreeMap<>();
+        labs.forEach(each -> all.put(each.lab, each));
+        Lab old = all.getOrDefault(lab, new Lab(lab, 0, 0, Map.of(), List.of()));
+        List<Step> steps = Stream.concat(old.steps.stream(), Stream.of(step)).toList();
+        all.put(lab, new Lab(lab, old.score + step.score, old.max + step.max, old.layers, steps));
+        return new GradeReport(
+                score + step.score, max + step.max, seed, layers, notes, List.copyOf(all.values()), noteTexts);
     }
 
     /** The notes in the reader's language. */

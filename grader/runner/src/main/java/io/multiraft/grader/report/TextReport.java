@@ -48,7 +48,10 @@ public final class TextReport {
         report.shownNotes().forEach(note -> out.println(Text.format("report.note", note)));
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
-            printWithPoints(lab.lab() + "  (" + describe(lab.layers()) + ")", lab.score(), lab.max());
+            printWithPoints(
+                    lab.lab() + (lab.layers().isEmpty() ? "" : "  (" + describe(lab.layers()) + ")"),
+                    lab.score(),
+                    lab.max());
             lab.steps().forEach(this::printStep);
         }
         printPrimaryFailure(report);

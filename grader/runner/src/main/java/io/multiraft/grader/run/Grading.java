@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
@@ -185,6 +186,20 @@ public final class Grading {
         }
         return new GradeReportBuilder(seeds.base(), brief ? reporter::describeBriefly : reporter::analyse, compiler)
                 .build(tallies.values(), planner.notes());
+    }
+
+    /**
+     * The classes on which {@code test} runs.
+     *
+     * @throws IllegalArgumentException if it cannot be run
+     */
+    public CompiledLayers classesFor(TestCase test) {
+        PlannedTest planned = planner.plan(test);
+        if (planned.outcomeWithoutRun().isPresent()) {
+            throw new IllegalArgumentException(
+                    planned.outcomeWithoutRun().get().facts().shown());
+        }
+        return planned.classes();
     }
 
     /** Ends the grading as soon as possible. Any thread may call this. */

@@ -11,6 +11,7 @@ import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.NodeFailure;
+import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.tests.GradingSession;
@@ -158,6 +159,11 @@ final class TestRunner {
         return outcome(request, session, result);
     }
 
+    /** Executes a run, and returns what it has thrown. */
+    Optional<Throwable> executeRecorded(RunRequest.SingleRun run, RunRecorder recorder) {
+        return launch(run, sessionFor(run.input()).recordTo(recorder)).thrown;
+    }
+
     private RunOutcome runTest(RunRequest request, GradingSession session) {
         return outcome(request, session, launch(request, session));
     }
@@ -203,7 +209,7 @@ final class TestRunner {
                         totals, Text.of("run.no-such-test", request.test().name()));
     }
 
-    private static RunOutcome outcome(GradingSession session, RunTotals totals, Throwable reported) {
+    static RunOutcome outcome(GradingSession session, RunTotals totals, Throwable reported) {
         Throwable thrown = unwrap(reported);
         Optional<ImplementationException> implementationError = implementationError(thrown);
         if (implementationError.isPresent()) {

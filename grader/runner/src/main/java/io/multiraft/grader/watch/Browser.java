@@ -20,7 +20,8 @@ public final class Browser {
     /** Opens the page at {@code address}. Returns false if this is impossible on this computer. */
     public static boolean open(String address) {
         if (Console.IS_WINDOWS) { // Windows does not decode all characters in the address of a file
-            String file = Path.of(URI.create(address)).toString();
+            String file =
+                    address.startsWith("file:") ? Path.of(URI.create(address)).toString() : address;
             return open(List.of("rundll32", "url.dll,FileProtocolHandler", file));
         }
         return OPENERS.stream().anyMatch(opener -> open(List.of(opener, address)));

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.config.ConfigHistoryChecker;
+import io.multiraft.grader.check.history.KvModel;
+import io.multiraft.grader.check.history.RecordedHistory;
+import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/** Checks the results that clients get, and finds the harms that they show. */
+final class ClientHistory {
+    private static final long MAX_SEARCH_STEPS = 1_000_000;
+
+    private final Findings findings;
+    private final KvHistoryChecker store = new KvHistoryChecker();
+    private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS);
+    private final List<KvCommand> commands = new ArrayList<>();
+    /** The changes of the configuration that were sent and not refused. Each may create one version. */
+    private long changes;
+
+    ClientHistory(Findings findings) {
+        this.findings = findings;
+    }
+
+    ConfigHistoryChecker configs() {
+        return configs;
+    }
+
+    /** Records a call. Returns what records its result. */
+    Consumer<Object> recordCall(int client, KvCommand command, LongSupplier clock) {
+        commands.add(command);
+        int operation = store.recordCall(client, command, clock.getAsLong());
+        return result -> {
+            if (findings.passes(() -> store.recordReturn(operation, (KvResult) result, clock.getAsLong()))
+                    && !(result instanceof KvResult.GaveUp)
+                    && (command.getOperation() == Operation.GET || command.getOperation() == Operation.DELETE)) {
+                findings.passes(store::checkLinearizable);
+                if (command.getOperation() == Operation.GET
+                        && findings.violation().isPresent()) {
+                    findHarm(operation, (KvResult) result);
+                }
+            }
+        };
+    }
+
+    /** Judges a read against the writes alone, so that an earlier wrong read does not count against it. */
+    private void findHarm(int read, KvResult result) {
+        var history = store.history();
+        ByteString key = commands.get(read).getKey();
+        var relevant = IntStream.range(0, commands.size())
+                .filter(i -> commands.get(i).getKey().equals(key))
+                .filter(i -> i == read || commands.get(i).getOperation() != Operation.GET)
+                .mapToObj(history.operations()::get)
+                .toList();
+        if (!(new RecordedHistory<>(new KvModel(), relevant, history.timeFormat())
+                        .checkPrefixIfUndecided(MAX_SEARCH_STEPS)
+                instanceof Verdict.NotLinearizable)) {
+            return;
+        }
+        Optional<String> repeated = result instanceof KvResult.Found found
+                ? repeatedAppend(key, found.value().toStringUtf8())
+                : Optional.empty();
+        Text returned = Text.of("explore.get-returned", FieldText.describe(key), ResultText.of(result));
+        if (repeated.isPresent()) {
+            findings.add(
+                    Harm.DOUBLE_APPEND,
+                    Property.EXACTLY_ONCE,
+                    Text.of("explore.double-append", returned, repeated.get()));
+            return;
+        }
+        Text facts = Text.of("explore.stale-read", returned);
+        findings.add(Harm.STALE_READ, Property.LINEARIZABILITY, facts);
+        if (result instanceof KvResult.NoSuchKey) {
+            findings.add(Harm.LOST_WRITE, Property.LINEARIZABILITY, facts);
+        }
+    }
+
+    private Optional<String> repeatedAppend(ByteString key, String value) {
+        return commands.stream()
+                .filter(command -> command.getOperation() == Operation.APPEND
+                        && command.getKey().equals(key))
+                .map(command -> command.getValue().toStringUtf8())
+                .filter(appended -> value.indexOf(appended) != value.lastIndexOf(appended))
+                .max(Comparator.comparingInt(String::length));
+    }
+
+    /** Records a call. Returns what records its result. */
+    Consumer<Object> recordCall(ConfigCommand command) {
+        ConfigHistoryChecker.Operation operation = configs.recordCall(command);
+        changes += command.hasQuery() ? 0 : 1;
+        return result -> {
+            findings.passes(() -> operation.recordReturn((ConfigResult) result));
+            changes -= result instanceof ConfigResult.Refused && !command.hasQuery() ? 1 : 0;
+            if (configs.latestKnownVersion() > changes) {
+                findings.add(
+                        Harm.EXTRA_VERSION,
+                        Property.EXACTLY_ONCE,
+                        Text.of("explore.extra-version", configs.latestKnownVersion(), changes));
+            }
+        };
+    }
+}

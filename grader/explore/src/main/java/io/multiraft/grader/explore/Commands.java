@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.harness.ClientNode;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.sim.ManualControl;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Performs the actions that give a command to a client, or to a server of lab 1. */
+final class Commands {
+    private static final Pattern KEY_OR_VALUE = Pattern.compile("[a-z0-9_=+:/-]{1,20}");
+    private static final int MAX_SHOWN = 3;
+
+    private final Simulation simulation;
+    private final ManualControl control;
+    private final Nodes nodes;
+    private final Journal journal;
+    private final Optional<ClientHistory> history;
+    private final Set<List<String>> written = new HashSet<>();
+    private final ListMultimap<SimNode, String> sent = ArrayListMultimap.create();
+
+    /** Without a {@code history}, results are not judged: a randomized run has had commands that it would not know. */
+    Commands(
+            Simulation simulation,
+            ManualControl control,
+            Nodes nodes,
+            Journal journal,
+            Optional<ClientHistory> history) {
+        this.simulation = simulation;
+        this.control = control;
+        this.nodes = nodes;
+        this.journal = journal;
+        this.history = history;
+    }
+
+    void send(Line line) {
+        SimNode node = nodes.named(line, each -> nodes.commandsOf(each).contains(line.verb()));
+        List<String> words = line.arguments().subList(1, line.arguments().size());
+        if (!words.stream().allMatch(KEY_OR_VALUE.asMatchPredicate())) {
+            throw new InvalidRunException(line.number(), Text.of("explore.invalid-value"));
+        } else if (!node.isUp()) {
+            throw new MisfitException(Text.of("explore.is-down", node));
+        } else if (journal.awaitsResult(node)) {
+            throw new MisfitException(Text.of("explore.client-busy", node));
+        }
+        switch (line.verb()) {
+            case PROPOSE -> submit(node, RaftHarness.PROPOSE, ByteString.copyFromUtf8(words.get(0)));
+            case GET, PUT, APPEND, DELETE -> {
+                KvCommand command = storeCommand(line, words);
+                nodes.track(command);
+                await(
+                        node,
+                        line.verb(),
+                        words,
+                        history.map(known -> known.recordCall(
+                                Integer.parseInt(node.toString().substring(1)), command, simulation::nowMicros)));
+                submit(node, ClientNode.EXECUTE, command.toByteString());
+            }
+            default -> {
+                ConfigCommand command =
+                        configCommand(line, words.stream().map(Long::valueOf).toList());
+                await(node, line.verb(), words, history.map(known -> known.recordCall(command)));
+                submit(node, ClientNode.EXECUTE, command.toByteString());
+            }
+        }
+    }
+
+    /** The oracles recognise a write by its value. */
+    private KvCommand storeCommand(Line line, List<String> words) {
+        if (words.size() == 2 && !written.add(words)) {
+            throw new InvalidRunException(line.number(), Text.of("explore.repeated-value", words.get(1)));
+        }
+        return KvCommands.command(
+                Operation.valueOf(line.verb().name()),
+                words.get(0),
+                line.optional(2).orElse(""));
+    }
+
+    private ConfigCommand configCommand(Line line, List<Long> numbers) {
+        return switch (line.verb()) {
+            case JOIN -> ConfigCommands.join(Maps.toMap(numbers, gid -> serversOf(line, gid)));
+            case LEAVE -> ConfigCommands.leave(numbers);
+            case MOVE -> ConfigCommands.move(numbers.get(0).intValue(), numbers.get(1));
+            default -> ConfigCommands.query(numbers.isEmpty() ? ConfigCommands.LATEST : numbers.get(0));
+        };
+    }
+
+    private List<Address> serversOf(Line line, long gid) {
+        List<Address> servers =
+                nodes.kind() == SystemKind.CONFIG ? List.of(new Address("g" + gid + "-1")) : nodes.serversOf("g" + gid);
+        if (servers.isEmpty()) {
+            throw new InvalidRunException(line.number(), Text.of("explore.no-such-group", gid));
+        }
+        return servers;
+    }
+
+    private void await(SimNode client, Verb verb, List<String> words, Optional<Consumer<Object>> check) {
+        String command = (verb.word() + " " + String.join(" ", words)).strip() + " → ";
+        List<String> commands = sent.get(client);
+        commands.add(command + "…");
+        journal.awaitResult(client, result -> {
+            commands.set(commands.size() - 1, command + ResultText.of(result).shown());
+            check.ifPresent(each -> each.accept(result));
+        });
+    }
+
+    private void submit(SimNode node, String task, ByteString command) {
+        control.perform(() -> simulation.submit(node.address(), task, command, result -> {}));
+    }
+
+    /** The last commands of a client, with their results. */
+    List<String> sentBy(SimNode client) {
+        List<String> commands = sent.get(client);
+        return List.copyOf(commands.subList(Math.max(0, commands.size() - MAX_SHOWN), commands.size()));
+    }
+}

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore;
+
+import io.multiraft.grader.text.Text;
+
+/** An action is not possible in the current state, although it may be with other code. It has changed nothing. */
+final class MisfitException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Text reason;
+
+    MisfitException(Text reason) {
+        this.reason = reason;
+    }
+
+    Text reason() {
+        return reason;
+    }
+}

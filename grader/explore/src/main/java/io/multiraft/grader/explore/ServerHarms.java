@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.harness.ExecutedWrite;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.node.port.NodeEffect;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.rpc.BucketStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the harms that show on servers. Unlike the oracles, it does not assume that all rules have held so far. */
+final class ServerHarms implements Observer {
+    /** A term, an index or a write, within one group. */
+    private record InGroup(String group, Object key) {}
+
+    private record AppliedCommand(SimNode server, ByteString command) {}
+
+    /** A server whose group has gained a bucket with this version of the configuration. */
+    private record Owner(SimNode server, long version) {}
+
+    private final Findings findings;
+    private final Journal journal;
+    private final Map<InGroup, Address> leaders = new HashMap<>();
+    private final Map<InGroup, AppliedCommand> commands = new HashMap<>();
+    private final Set<InGroup> writes = new HashSet<>();
+    private final Map<Integer, Owner> lastWriters = new HashMap<>();
+
+    ServerHarms(Findings findings, Journal journal) {
+        this.findings = findings;
+        this.journal = journal;
+    }
+
+    @Override
+    public void onSend(Message message) {
+        if (message.methodName().equals("AppendEntries") && !message.isReply()) {
+            long term = message.parse(AppendEntriesRequest.parser()).getTerm();
+            Address other = leaders.putIfAbsent(new InGroup(Nodes.groupOf(message.from()), term), message.from());
+            if (other != null && !other.equals(message.from())) {
+                findings.add(
+                        Harm.TWO_LEADERS,
+                        Property.ELECTION_SAFETY,
+                        Text.of("explore.two-leaders", other, message.from(), term));
+            }
+        }
+    }
+
+    @Override
+    public void onEffect(SimNode node, NodeEffect effect) {
+        String group = Nodes.groupOf(node.address());
+        if (effect instanceof NodeEffect.Applied applied) {
+            AppliedCommand first = commands.putIfAbsent(
+                    new InGroup(group, applied.index()), new AppliedCommand(node, applied.command()));
+            if (first != null && !first.command.equals(applied.command())) {
+                Text facts = Text.of(
+                        "explore.lost-entry",
+                        first.server,
+                        FieldText.describe(first.command),
+                        applied.index(),
+                        node,
+                        FieldText.describe(applied.command()));
+                findings.add(Harm.LOST_ENTRY, Property.STATE_MACHINE_SAFETY, facts);
+            }
+        } else if (effect instanceof NodeEffect.Report report
+                && report.detail() instanceof ExecutedWrite write
+                && writes.add(new InGroup(group, write.command()))) {
+            int bucket = Key2BucketID.of(write.command().getKey(), Nodes.BUCKETS);
+            journal.state().bucketsOf(node).stream()
+                    .filter(state -> state.getBucket() == bucket && state.getStatus() == BucketStatus.SERVING)
+                    .forEach(state -> checkWriter(bucket, new Owner(node, state.getVersion())));
+        }
+    }
+
+    private void checkWriter(int bucket, Owner writer) {
+        Owner last = lastWriters.put(bucket, writer);
+        if (last != null && last.version > writer.version) {
+            findings.add(
+                    Harm.TWO_OWNERS,
+                    Property.SINGLE_OWNER,
+                    Text.of("explore.two-owners", bucket, last.server, writer.server));
+        }
+    }
+}

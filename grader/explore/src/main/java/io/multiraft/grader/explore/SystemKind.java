@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.shard.Key2BucketID;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The systems that can be explored, one for each lab. */
+public enum SystemKind {
+    RAFT(Layer.RAFT, 3),
+    KV(Layer.KV, 3),
+    CONFIG(Layer.CONFIG, 3),
+    SHARDED(Layer.SHARD, 1);
+
+    private final Layer top;
+    private final int defaultServers;
+
+    SystemKind(Layer top, int defaultServers) {
+        this.top = top;
+        this.defaultServers = defaultServers;
+    }
+
+    /** The system with this name, or that of the lab with this name. */
+    public static Optional<SystemKind> find(String name) {
+        return Stream.of(values())
+                .filter(kind ->
+                        kind.word().equalsIgnoreCase(name) || kind.top.lab().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public LabDescription lab() {
+        return LabDescription.named(top.lab());
+    }
+
+    /** The size of each group, unless the run names one. */
+    public int defaultServers() {
+        return defaultServers;
+    }
+
+    /** A short key in each bucket; none unless the system is sharded. */
+    public List<String> keyOfEachBucket() {
+        return IntStream.range(0, this == SHARDED ? Nodes.BUCKETS : 0)
+                .mapToObj(bucket -> IntStream.rangeClosed('k', 'z')
+                        .mapToObj(Character::toString)
+                        .filter(key -> Key2BucketID.of(ByteString.copyFromUtf8(key), Nodes.BUCKETS) == bucket)
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore.session;
+
+import com.google.common.io.MoreFiles;
+import io.multiraft.grader.explore.InvalidRunException;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A run and the place where it is saved.
+ *
+ * @param schedule the randomized run that it continues. It is saved beside the run, because the next grading deletes
+ *     the original
+ */
+public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule) {
+    /** Whether {@code file} is meant to be a fault schedule, and not a run. */
+    public static boolean isSchedule(Path file) {
+        boolean isNamedAsRun = file.toString().endsWith(RunFile.EXTENSION) && Files.isRegularFile(file);
+        return file.toString().endsWith(".json")
+                || (!isNamedAsRun && TextFile.read(file).stripLeading().startsWith("{"));
+    }
+
+    /**
+     * Reads a run.
+     *
+     * @throws IllegalArgumentException if the file is no valid run
+     */
+    public static OpenRun read(Path file) {
+        try {
+            RunFile run = RunFile.read(file);
+            return new OpenRun(file, run, run.firstEvent().map(event -> StoredSchedule.read(scheduleBeside(file))));
+        } catch (InvalidRunException e) {
+            throw new IllegalArgumentException(Text.format("explore.in-file", file, e.text()), e);
+        }
+    }
+
+    /** The saved answer to {@code puzzle} in the repository {@code home}, or a new one. */
+    public static OpenRun answerTo(Puzzle puzzle, Path home) {
+        Path file = home.resolve(puzzle.answerPath());
+        RunFile run = Files.exists(file) ? read(file).run : RunFile.ofPuzzle(puzzle.name());
+        return new OpenRun(
+                file, run.hasHeader() ? run : RunFile.ofPuzzle(puzzle.name()).with(run.text()), Optional.empty());
+    }
+
+    private static Path scheduleBeside(Path file) {
+        return file.resolveSibling(MoreFiles.getNameWithoutExtension(file) + ".schedule.json");
+    }
+
+    OpenRun with(RunFile other) {
+        return new OpenRun(file, other, schedule);
+    }
+
+    /** Writes the run. If that would remove lines from the file, keeps a copy of it, and returns the copy. */
+    Optional<Path> save() {
+        Optional<Path> copy = Optional.of(file.resolveSibling(file.getFileName() + ".bak"))
+                .filter(any -> Files.exists(file)
+                        && !run.text()
+                                .startsWith(TextFile.decode(FileAccess.readBytes(file))
+                                        .text()));
+        copy.ifPresent(backup -> FileAccess.write(backup.toAbsolutePath(), FileAccess.readBytes(file)));
+        schedule.ifPresent(stored -> Json.write(scheduleBeside(file).toAbsolutePath(), stored));
+        FileAccess.writeDurably(file.toAbsolutePath(), run.text());
+        return copy;
+    }
+}

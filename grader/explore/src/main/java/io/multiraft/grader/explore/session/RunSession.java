@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore.session;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.explore.InvalidRunException;
+import io.multiraft.grader.explore.Player;
+import io.multiraft.grader.explore.Position;
+import io.multiraft.grader.explore.Position.Cause;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.explore.Start;
+import io.multiraft.grader.explore.SystemKind;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.options.LayerOptions;
+import io.multiraft.grader.puzzle.Answer;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleCode;
+import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * A run that is being edited. Each view plays it on the code as it is now. A method that rejects its input throws an
+ * {@link IllegalArgumentException} and changes nothing. Not thread-safe.
+ */
+public final class RunSession {
+    private static final long AFTER_ALL_EVENTS = 999_999_999;
+
+    private final Path home;
+    private final ImplementationChoice choice;
+    private final Player player;
+    private final PuzzleCode puzzleCode;
+    private final Supplier<Puzzles> puzzles;
+    private final Supplier<TestCase> forkedTest;
+    /** The runs of the puzzles that were left for another one. */
+    private final Map<String, OpenRun> drafts = new HashMap<>();
+
+    private OpenRun open;
+    /** The actions after this many are undone. */
+    private int count;
+    /** The answer that is being shown on the correct system. */
+    private Optional<Answer> compared = Optional.empty();
+
+    /** {@code choice} does not matter for a puzzle. */
+    public RunSession(Path home, ImplementationChoice choice, Player player, OpenRun first) {
+        this.home = home;
+        this.choice = choice;
+        this.player = player;
+        this.puzzleCode = new PuzzleCode(home);
+        this.puzzles = Suppliers.memoize(() -> new Puzzles(home));
+        this.forkedTest = Suppliers.memoize(() -> new TestCatalogue(home)
+                .select(List.of(first.schedule().orElseThrow().test()))
+                .get(0));
+        replace(first);
+    }
+
+    /**
+     * The code to run: the student's own as soon as the first step of the system's lab is written. Unless {@code
+     * options} say otherwise, the reference replaces it before that, and replaces unfinished earlier labs.
+     */
+    public static ImplementationChoice chooseCode(LayerOptions options, RunFile run, Consumer<String> onNotice) {
+        LabDescription lab = run.system().lab();
+        String firstStep = requiredSteps(lab).get(0).name();
+        return run.puzzle().isPresent() || run.firstEvent().isPresent()
+                ? options.choice()
+                : options.runnableChoice(
+                        step -> LabStep.isOptional(step) || step.compareTo(firstStep) > 0, lab.layers(), onNotice);
+    }
+
+    private static List<LabStep> requiredSteps(LabDescription lab) {
+        return lab.steps().stream().filter(step -> !step.optional()).toList();
+    }
+
+    private void replace(OpenRun other) {
+        open = other;
+        count = other.run().actions().size();
+        compared = Optional.empty();
+    }
+
+    private Optional<Puzzle> puzzle() {
+        return open.run().puzzle().flatMap(line -> puzzles.get().answeredBy(open.run()));
+    }
+
+    public RunView view() {
+        return view(open.run(), count);
+    }
+
+    private RunView view(RunFile run, int actions) {
+        if (puzzle().isPresent()) {
+            return viewOfPuzzle(puzzle().get(), run, actions);
+        }
+        Start start = start(run);
+        SystemKind system = start.setup().system();
+        Position position = player.play(start, run.first(actions));
+        LabStep step = start.fork() == null
+                ? Iterables.getLast(requiredSteps(system.lab()))
+                : LabStep.named(forkedTest.get().step());
+        return new RunView(
+                system.word(),
+                start.classes().layers().entrySet().stream()
+                        .map(layer -> layer.getKey().label() + ": "
+                                + (layer.getValue().packageName().contains(".solutions.")
+                                        ? "reference"
+                                        : choice.of(layer.getKey())))
+                        .collect(Collectors.joining(", ")),
+                run.actions(),
+                position,
+                position.end() == null ? null : RunView.Problem.of(position.end(), Optional.of(step)),
+                null,
+                run.firstEvent().orElse(null),
+                start.fork() == null ? system.keyOfEachBucket() : List.of());
+    }
+
+    private Start start(RunFile run) {
+        if (open.schedule().isEmpty()) {
+            return Start.of(
+                    new LayerCompiler(home).compile(choice, run.system().lab().layers()), run);
+        }
+        TestCase test = forkedTest.get();
+        Schedule schedule = open.schedule().get().schedule();
+        return new Start(
+                new Grading(home, choice, 1, 1, (completed, total, events) -> {}).classesFor(test),
+                RunFile.of(SystemKind.find(test.lab()).orElseThrow()),
+                new Start.Fork(test.method(), schedule, run.firstEvent().orElseThrow()),
+                null,
+                false);
+    }
+
+    private RunView viewOfPuzzle(Puzzle puzzle, RunFile run, int actions) {
+        Answer answer = compared.orElseGet(() -> Answer.of(puzzle, run.first(actions), puzzleCode, player));
+        Position position = compared.isEmpty()
+                ? answer.faulty()
+                : player.play(
+                        puzzleCode.correct(puzzle),
+                        run.first(Math.min(actions, answer.faulty().steps().size())));
+        Map<String, String> others = new LinkedHashMap<>();
+        puzzles.get().all().forEach(each -> others.put(each.name(), each.label().shown()));
+        RunView.Task task = new RunView.Task(
+                puzzle.name(),
+                puzzle.shown().fault(),
+                puzzle.harm().goal().shown(),
+                puzzle.shown().hints(),
+                position.brokenRule() == null ? null : GradeReport.Failure.shownLine(position.brokenRule()),
+                answer.verdict().shown(),
+                answer.counts() ? puzzle.ruleText().shown() : null,
+                answer.firstDifference().orElse(-1),
+                compared.isPresent(),
+                others);
+        SystemKind system = puzzle.setup().system();
+        RunView.Problem problem = position.end() == null || position.endsWith(Cause.HARM)
+                ? null
+                : RunView.Problem.of(position.end(), Optional.empty());
+        return new RunView(system.word(), "", run.actions(), position, problem, task, null, system.keyOfEachBucket());
+    }
+
+    /** Performs an action after the first {@code after} ones, in place of those that follow. */
+    public RunView add(int after, String action) {
+        RunFile before = open.run().first(Math.max(0, after));
+        RunFile longer = before.with(action);
+        int actions = before.actions().size() + 1;
+        if (compared.isPresent() || longer.actions().size() != actions) {
+            throw new InvalidRunException(
+                    0, Text.of(compared.isPresent() ? "explore.only-comparing" : "explore.not-one-action"));
+        }
+        RunView view = view(longer, actions);
+        if (view.position().steps().size() < actions) {
+            Position.End end = view.position().end();
+            throw new InvalidRunException(
+                    0,
+                    end.line() == Iterables.getLast(longer.actions()).number()
+                            ? end.facts()
+                            : Text.of("explore.has-ended"));
+        }
+        replace(open.with(longer));
+        return view;
+    }
+
+    /** Undoes or redoes actions, so that this many remain. */
+    public RunView goTo(int actions) {
+        count = Math.max(0, Math.min(actions, open.run().actions().size()));
+        return view();
+    }
+
+    /** Shows a run that solves its puzzle on the correct system, or on the faulty one again. */
+    public RunView compare(boolean showsCorrect) {
+        count = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
+        compared = puzzle().filter(any -> showsCorrect)
+                .map(puzzle -> Answer.of(puzzle, open.run().first(count), puzzleCode, player))
+                .filter(Answer::counts);
+        return view();
+    }
+
+    /** Changes from one puzzle to another. */
+    public RunView openPuzzle(String name) {
+        puzzle().ifPresent(current -> {
+            Puzzle next = puzzles.get().named(name);
+            Answer.of(next, RunFile.ofPuzzle(name), puzzleCode, player); // throws if it cannot be played
+            drafts.put(current.name(), open);
+            replace(drafts.computeIfAbsent(next.name(), any -> OpenRun.answerTo(next, home)));
+        });
+        return view();
+    }
+
+    /** Continues the randomized run after another event. All actions are undone. */
+    public RunView forkAt(long event) {
+        if (open.schedule().isPresent()) {
+            replace(open.with(open.run().movedTo(event)));
+            count = 0;
+        }
+        return view();
+    }
+
+    /** Continues the randomized run before its last event. */
+    public RunView forkBeforeEnd() {
+        return forkAt(Math.max(0, forkAt(AFTER_ALL_EVENTS).position().events() - 1));
+    }
+
+    /** Saves the run without the actions that are undone, and says where. */
+    public Text save() {
+        int actions = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
+        Optional<Path> copy = open.with(open.run().first(actions)).save();
+        Object file = open.file().startsWith(home) ? FileAccess.relativePath(home, open.file()) : open.file();
+        return Text.sentences(
+                Text.of("explore.saved", file),
+                copy.map(path -> Text.of("explore.kept", path.getFileName())).orElse(Text.EMPTY));
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.puzzle;
+
+import io.multiraft.grader.explore.Player;
+import io.multiraft.grader.explore.Position;
+import io.multiraft.grader.explore.Position.Cause;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/**
+ * What a run does to the systems of a puzzle.
+ *
+ * @param correct the same actions on the correct system; empty unless they have harmed the faulty one
+ */
+public record Answer(Position faulty, Optional<Position> correct) {
+    /** Plays {@code run}. Its actions after the harm do not matter. */
+    public static Answer of(Puzzle puzzle, RunFile run, PuzzleCode code, Player player) {
+        Position faulty = player.play(code.faulty(puzzle), run);
+        if (faulty.end() != null && faulty.end().line() == 0) {
+            throw new IllegalArgumentException(
+                    Text.format("explore.bad-setup", puzzle.name(), faulty.end().facts()));
+        }
+        return new Answer(
+                faulty,
+                faulty.endsWith(Cause.HARM)
+                        ? Optional.of(player.play(
+                                code.correct(puzzle), run.first(faulty.steps().size())))
+                        : Optional.empty());
+    }
+
+    /** Whether only the faulty system is harmed. */
+    public boolean counts() {
+        return correct.filter(position -> position.end() == null).isPresent();
+    }
+
+    /** The first action, counted from 0, whose effects differ between the systems. */
+    public OptionalInt firstDifference() {
+        List<Position.Step> steps = correct.map(Position::steps).orElse(List.of());
+        return IntStream.range(0, steps.size())
+                .filter(i -> !steps.get(i).equals(faulty.steps().get(i)))
+                .findFirst();
+    }
+
+    /** Whether the answer counts, and why. */
+    public Text verdict() {
+        Position.End end = faulty.end();
+        if (end == null) {
+            return Text.of("explore.no-harm");
+        } else if (correct.isEmpty()) {
+            return Text.of("explore.ends-early", end.line(), end.facts());
+        }
+        return counts()
+                ? Text.of("explore.solved", end.facts())
+                : Text.of("explore.both-fail", correct.get().end().facts());
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.puzzle;
+
+import io.multiraft.grader.course.Hint;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.explore.Harm;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A faulty system, and the harm that a run must cause in it.
+ *
+ * @param rule the rule of a handout that the system breaks, for example {@code 1C.1}
+ * @param patch the mutant; a students' repository does not have this file
+ * @param setup the system, and the actions before those of the answer
+ * @param level from 1 (easy) to 3 (hard)
+ * @param gradedWith the lab whose points include those of this puzzle; empty if it is graded only when it is named
+ */
+public record Puzzle(
+        String name,
+        String rule,
+        Path patch,
+        RunFile setup,
+        Harm harm,
+        int level,
+        int points,
+        Optional<String> gradedWith,
+        Map<Language, Words> words) {
+
+    /**
+     * What a puzzle says in one language.
+     *
+     * @param fault what the faulty system does
+     * @param lesson why the correct system is not harmed
+     */
+    public record Words(String fault, List<String> hints, String lesson) {}
+
+    /** The words in the reader's language, or else the only ones. */
+    public Words shown() {
+        return words.getOrDefault(Language.current(), words.get(Language.ENGLISH));
+    }
+
+    /** The lab of the faulty system. */
+    public String lab() {
+        return setup.system().lab().name();
+    }
+
+    /** The step that has the {@link #rule}. */
+    public LabStep step() {
+        return LabStep.named(rule.substring(0, rule.indexOf('.')));
+    }
+
+    /** The name, the step and the level. */
+    public Text label() {
+        return Text.of("explore.label", name, step().name(), Text.of("explore.level." + level));
+    }
+
+    /** The lesson, and where the handout has the rule. */
+    public Text ruleText() {
+        return Text.sentences(Text.verbatim(shown().lesson), Text.of("course.see", Hint.placeOf(rule)));
+    }
+
+    /** Where the instructor's repository has an answer. Students never get it. */
+    public String referenceAnswerPath() {
+        return Puzzles.FOLDER + "/answers/" + name + RunFile.EXTENSION;
+    }
+
+    /** Where a student's repository has the answer. */
+    public String answerPath() {
+        return Layer.firstOf(lab()).module() + "/puzzles/" + name + RunFile.EXTENSION;
+    }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.puzzle;
+
+import com.google.common.collect.Multimaps;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.explore.InvalidRunException;
+import io.multiraft.grader.explore.Line;
+import io.multiraft.grader.explore.Player;
+import io.multiraft.grader.explore.PlayerProcess;
+import io.multiraft.grader.explore.Position;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.TestKind;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Grades answers. In a report, each puzzle is a test, and the puzzles of a lab are its step P. No code of a student
+ * runs, so this needs no isolation.
+ *
+ * @param selected the puzzles to grade
+ */
+public record PuzzleGrading(Path home, List<Puzzle> selected) {
+    private static final String TEST_PREFIX = "puzzle-";
+
+    /** Grades the puzzles that {@code targets} name, and those that count for the labs among them. */
+    public static PuzzleGrading of(Path home, List<String> targets) {
+        if (targets.stream().noneMatch(target -> namesOnlyPuzzles(target) || target.matches("(?i)all|lab\\d"))) {
+            return new PuzzleGrading(home, List.of());
+        }
+        List<Puzzle> all = new Puzzles(home).all();
+        List<String> names =
+                all.stream().flatMap(PuzzleGrading::namesOf).distinct().toList();
+        targets.stream()
+                .filter(PuzzleGrading::namesOnlyPuzzles)
+                .forEach(target -> Line.choose(0, target, names, name -> name));
+        return new PuzzleGrading(
+                home,
+                all.stream()
+                        .filter(puzzle -> namesOf(puzzle)
+                                .anyMatch(name -> targets.stream().anyMatch(name::equalsIgnoreCase)))
+                        .toList());
+    }
+
+    private static Stream<String> namesOf(Puzzle puzzle) {
+        return Stream.concat(
+                Stream.of(stepOf(labOf(puzzle)), TEST_PREFIX + puzzle.name()),
+                puzzle.gradedWith().stream().flatMap(lab -> Stream.of(lab, "all")));
+    }
+
+    /** Whether {@code target} is a step such as {@code 1P} or a test such as {@code puzzle-figure-8}. */
+    public static boolean namesOnlyPuzzles(String target) {
+        return target.matches("(?i)\\dP|" + TEST_PREFIX + ".*")
+                && LabStep.find(target).isEmpty();
+    }
+
+    /** The step with the puzzles that are reported under {@code lab}. */
+    public static String stepOf(String lab) {
+        return lab.substring("lab".length()) + "P";
+    }
+
+    private static String labOf(Puzzle puzzle) {
+        return puzzle.gradedWith().orElse(puzzle.lab());
+    }
+
+    public long maxPoints() {
+        return selected.stream().mapToLong(Puzzle::points).sum();
+    }
+
+    /** All that decides the points, besides the grader and the reference; empty without puzzles. */
+    public String version() {
+        return selected.stream()
+                .map(puzzle -> List.of(
+                                puzzle.name(),
+                                puzzle.points(),
+                                puzzle.harm(),
+                                puzzle.setup().text(),
+                                Files.exists(puzzle.patch()) ? TextFile.read(puzzle.patch()) : "")
+                        .toString())
+                .collect(Collectors.joining());
+    }
+
+    /** Adds the results of the answers in {@code implementation}: {@code mine}, {@code reference} or a folder. */
+    public GradeReport addTo(GradeReport report, String implementation) {
+        try (PlayerProcess player = new PlayerProcess(List.of())) {
+            return addTo(report, implementation, player);
+        }
+    }
+
+    GradeReport addTo(GradeReport report, String implementation, Player player) {
+        PuzzleCode code = new PuzzleCode(home);
+        GradeReport extended = report;
+        for (var lab : Multimaps.index(selected, PuzzleGrading::labOf).asMap().entrySet()) {
+            List<GradeReport.Test> tests = lab.getValue().stream()
+                    .map(puzzle -> grade(puzzle, fileOf(puzzle, implementation), code, player))
+                    .toList();
+            List<Status> statuses = tests.stream().map(GradeReport.Test::status).toList();
+            // a report does not list the tests of a step that is not started
+            boolean isPartlySolved = Status.worst(statuses) == Status.NOT_STARTED && statuses.contains(Status.PASSED);
+            extended = extended.with(
+                    lab.getKey(),
+                    new GradeReport.Step(
+                            stepOf(lab.getKey()),
+                            tests.stream().mapToLong(GradeReport.Test::earned).sum(),
+                            tests.stream().mapToLong(GradeReport.Test::points).sum(),
+                            isPartlySolved ? Status.FAILED : Status.worst(statuses),
+                            tests));
+        }
+        return extended;
+    }
+
+    private Path fileOf(Puzzle puzzle, String implementation) {
+        return switch (implementation) {
+            case "reference" -> home.resolve(puzzle.referenceAnswerPath());
+            case "mine" -> home.resolve(puzzle.answerPath());
+            default -> Path.of(implementation).resolve(puzzle.answerPath());
+        };
+    }
+
+    private static GradeReport.Test grade(Puzzle puzzle, Path file, PuzzleCode code, Player player) {
+        List<String> missing = code.missingFiles(puzzle);
+        if (!missing.isEmpty()) {
+            return result(
+                    puzzle,
+                    Status.NOT_STARTED,
+                    Text.of("explore.not-published", puzzle.name(), Text.list(missing)),
+                    Optional.empty());
+        } else if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.isSymbolicLink(file.getParent())) {
+            // a link could lead to the answer of somebody else
+            return result(
+                    puzzle,
+                    Status.NOT_STARTED,
+                    Text.of("explore.no-answer", puzzle.name(), puzzle.answerPath()),
+                    Optional.empty());
+        }
+        try {
+            Answer answer = Answer.of(puzzle, RunFile.read(file), code, player);
+            return result(
+                    puzzle,
+                    answer.counts() ? Status.PASSED : Status.FAILED,
+                    Text.of("explore.in-file", puzzle.answerPath(), answer.verdict()),
+                    Optional.of(answer.faulty()));
+        } catch (InvalidRunException e) {
+            return result(
+                    puzzle, Status.FAILED, Text.of("explore.in-file", puzzle.answerPath(), e.text()), Optional.empty());
+        }
+    }
+
+    private static GradeReport.Test result(Puzzle puzzle, Status status, Text reason, Optional<Position> run) {
+        return new GradeReport.Test(
+                TEST_PREFIX + puzzle.name(),
+                puzzle.name(),
+                puzzle.points(),
+                status == Status.PASSED ? puzzle.points() : 0,
+                status,
+                run.isPresent() ? 1 : 0,
+                run.map(Position::events).orElse(0L),
+                run.map(Position::micros).orElse(0L) / 1e6,
+                0,
+                Map.of(),
+                run.map(Position::traceHash).orElse(HexFormat.of().toHexDigits(0L)),
+                status == Status.PASSED ? null : GradeReport.Failure.of(reason),
+                stepOf(labOf(puzzle)),
+                TestKind.SCENARIO);
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.explore.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.explore.LocalPlayer;
+import io.multiraft.grader.explore.Player;
+import io.multiraft.grader.explore.PlayerProcess;
+import io.multiraft.grader.explore.Position;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.report.TestKind;
+import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.sim.ManualControl;
+import io.multiraft.grader.sim.RunRecorder;
+import io.multiraft.grader.tests.RunMetrics;
+import io.multiraft.grader.tests.Trial;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+@Tag("ci")
+class RunSessionTest {
+    private static final Path HOME = LabHome.path();
+    private static final ImplementationChoice REFERENCE = ImplementationChoice.all("reference");
+    private static final Player PLAYER = new LocalPlayer();
+
+    @TempDir
+    Path folder;
+
+    private OpenRun open(String text) {
+        FileAccess.write(folder.resolve("my.run"), text);
+        return OpenRun.read(folder.resolve("my.run"));
+    }
+
+    @Test
+    void aRefusedActionAndASaveLoseNothing() {
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("timeout n1 # mine\nsettle\n"));
+
+        assertThatThrownBy(() -> session.add(1, "deliver n2 n3")).hasMessageContaining("No message");
+        assertThat(session.view().position().steps()).hasSize(2);
+        session.add(1, "crash n1");
+        session.save();
+
+        assertThat(folder.resolve("my.run")).hasContent("timeout n1 # mine\ncrash n1");
+        assertThat(folder.resolve("my.run.bak")).hasContent("timeout n1 # mine\nsettle");
+    }
+
+    @Test
+    void codeThatThrowsOrLoopsEndsOnlyItsAction() {
+        FileAccess.readAll(HOME.resolve("solutions/src/main/java/io/multiraft/solutions/lab1"))
+                .forEach(
+                        (name, content) -> FileAccess.write(
+                                folder.resolve("lab1-raft/src/main/java/io/multiraft/lab1")
+                                        .resolve(name),
+                                TextFile.decode(content)
+                                        .text()
+                                        .replace("solutions.lab1", "lab1")
+                                        .replace(
+                                                "Proposal propose(ByteString command) {",
+                                                "Proposal propose(ByteString command) { while (command.size() == 4) {} System.out.println(6 / (command.size() - 1));")));
+        try (PlayerProcess player = new PlayerProcess(List.of("-Dlab.timeouts=700,5000,60000"))) {
+            RunSession session =
+                    new RunSession(HOME, ImplementationChoice.all(folder.toString()), player, open("timeout n1"));
+
+            RunView looped = session.add(1, "propose n1 loop");
+
+            assertThat(looped.position().end().facts().has("run.handler-loops")).isTrue();
+            assertThat(looped.position().messages()).hasSize(2);
+            assertThat(session.add(1, "propose n1 x").problem().toString())
+                    .contains("line 2", "ArithmeticException", "RaftNode.java");
+            assertThat(session.add(1, "propose n1 abc")
+                            .position()
+                            .steps()
+                            .get(1)
+                            .effects())
+                    .contains("n1 prints: 3");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1C, propose n1 x", "2C, put me k x", "3C, move me 0 1", "4D, put me k x"})
+    void aRandomizedRunContinuesAfterAnyEvent(String step, String command) throws ReflectiveOperationException {
+        OpenRun open = new OpenRun(folder.resolve("my.run"), RunFile.fromEvent(0), Optional.of(scheduleOf(step)));
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open);
+
+        for (long event : List.of(0L, 57L, 400L)) {
+            assertThat(session.forkAt(event).position().events()).isEqualTo(event);
+            assertThat(session.add(0, "run 300").problem()).isNull();
+        }
+        session.add(1, "restart " + session.view().position().nodes().get(0).name());
+        session.add(2, command);
+        Position position = session.add(3, "run 1000").position();
+        session.save();
+        session.goTo(0);
+
+        assertThat(position.end()).isNull();
+        assertThat(new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(open.file()))
+                        .view()
+                        .position())
+                .isEqualTo(position);
+    }
+
+    /** Begins the first randomized test of a step, to learn its schedule. */
+    private static StoredSchedule scheduleOf(String step) throws ReflectiveOperationException {
+        TestCase test = new TestCatalogue(HOME)
+                .select(List.of(step)).stream()
+                        .filter(each -> each.kind() == TestKind.RANDOMIZED)
+                        .findFirst()
+                        .orElseThrow();
+        RunMetrics metrics = new RunMetrics();
+        Implementations code = new Implementations(new LayerCompiler(HOME).compile(REFERENCE, List.of(Layer.values())));
+        RunRecorder stop = line -> {
+            throw new ManualControl.Stopped();
+        };
+        Object trial = ReflectionSupport.newInstance(
+                Class.forName(test.trialClass()),
+                new Trial.Context(code, step, test.firstSeed(), metrics, stop, Optional.empty()));
+        Class<?> tests = Class.forName(test.className());
+        Method method = tests.getDeclaredMethod(test.name(), trial.getClass());
+        assertThatThrownBy(() -> ReflectionSupport.invokeMethod(method, ReflectionSupport.newInstance(tests), trial))
+                .isInstanceOf(ManualControl.Stopped.class);
+        return new StoredSchedule(
+                1, test.name(), Property.CRASH, "", metrics.schedule().orElseThrow());
+    }
+}

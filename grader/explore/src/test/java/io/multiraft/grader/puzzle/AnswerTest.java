@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.puzzle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.explore.LocalPlayer;
+import io.multiraft.grader.explore.Player;
+import io.multiraft.grader.explore.Position;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.explore.Start;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.GradeReport.Status;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("ci")
+class AnswerTest {
+    private static final Path HOME = LabHome.path();
+    private static final Puzzles PUZZLES = new Puzzles(HOME);
+    private static final PuzzleCode CODE = new PuzzleCode(HOME);
+    private static final Player PLAYER = new LocalPlayer();
+
+    static Stream<String> names() {
+        return PUZZLES.all().stream().map(Puzzle::name);
+    }
+
+    private static RunFile answerTo(String name) {
+        return RunFile.read(HOME.resolve(PUZZLES.named(name).referenceAnswerPath()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("names")
+    void aShortAnswerCountsButItsCommandsWithoutFaultsDoNot(String name) {
+        Function<String, Answer> play = text -> Answer.of(PUZZLES.named(name), new RunFile(text), CODE, PLAYER);
+        String text = answerTo(name).text();
+        String withoutFaults = text.lines()
+                .filter(line -> line.matches("(propose|put|append|get|join|leave|move|query) .*"))
+                .collect(Collectors.joining("\nrun 500\n", "run 500\n", "\nrun 2000"));
+
+        Answer answer = play.apply(text);
+
+        assertThat(text.lines()).hasSizeLessThanOrEqualTo(40);
+        assertThat(answer.counts()).as(answer.verdict()::toString).isTrue();
+        assertThat(answer.firstDifference()).isPresent();
+        assertThat(answer.correct().orElseThrow().brokenRule()).isNull();
+        assertThat(List.of("", withoutFaults))
+                .map(play)
+                .allMatch(other -> !other.counts() && other.faulty().end() == null);
+    }
+
+    @Test
+    void aBrokenRuleEndsAnExplorationButIsNoHarm() {
+        Puzzle puzzle = PUZZLES.named("two-votes");
+        RunFile run = answerTo("two-votes");
+
+        Answer answer = Answer.of(puzzle, run.first(5), CODE, PLAYER);
+        Position.End end = PLAYER.play(Start.of(CODE.faulty(puzzle).classes(), puzzle.setup()), run)
+                .end();
+
+        assertThat(answer.counts()).isFalse();
+        assertThat(answer.faulty().brokenRule()).isEqualTo(end.facts());
+        assertThat(List.of(end.property(), end.line())).containsExactly(Property.VOTE_ONCE, 5);
+    }
+
+    @Test
+    void anExplorationChecksDurability() {
+        RunFile run = new RunFile("timeout n1\ndeliver n1 n2\ncrash n2");
+
+        Position position = PLAYER.play(
+                Start.of(CODE.faulty(PUZZLES.named("forgotten-vote")).classes(), run), run);
+
+        assertThat(position.end().property()).isEqualTo(Property.DURABILITY);
+    }
+
+    @Test
+    void onlyAnAnswerThatCountsEarnsPoints(@TempDir Path student) {
+        Path folder = student.resolve("lab1-raft/puzzles");
+        FileAccess.write(folder.resolve("two-votes.run"), answerTo("two-votes").text());
+        FileAccess.write(
+                folder.resolve("forgotten-vote.run"), answerTo("two-votes").text());
+        FileAccess.write(folder.resolve("short-log.run"), new byte[] {'P', 'K', 3, 4, 0, 0, 0});
+        List<Puzzle> puzzles = Stream.of("two-votes", "forgotten-vote", "short-log", "late-vote")
+                .map(PUZZLES::named)
+                .toList();
+
+        GradeReport report = new PuzzleGrading(HOME, puzzles)
+                .addTo(new GradeReport(0, 0, 1, Map.of(), List.of(), List.of()), student.toString(), PLAYER);
+
+        assertThat(report.allTests())
+                .map(GradeReport.Test::status)
+                .containsExactly(Status.PASSED, Status.FAILED, Status.FAILED, Status.NOT_STARTED);
+        assertThat(List.of(report.score(), report.max())).containsExactly(1L, 5L);
+    }
+}
