@@ -10,40 +10,54 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The files of the page. A request can only choose one of them by its exact path. */
-final class Assets {
-    private static final List<String> OWN = List.of(
-            "cluster.css",
-            "api.js",
-            "arrows.js",
-            "charts.js",
-            "client.js",
-            "groups.js",
-            "history.js",
-            "main.js",
-            "redraw.js",
-            "shared.js",
-            "tour.js");
+/**
+ * The files of a page. A request can only choose one of them by its exact path.
+ *
+ * @param words the entries of the catalogue with this prefix are the words of the script
+ */
+record Assets(String index, String words, List<String> own) {
+    static final Assets CLUSTER = new Assets(
+            "index.html",
+            "clusterpage.ui.",
+            List.of(
+                    "cluster.css",
+                    "api.js",
+                    "arrows.js",
+                    "charts.js",
+                    "client.js",
+                    "groups.js",
+                    "history.js",
+                    "main.js",
+                    "redraw.js",
+                    "shared.js",
+                    "tour.js"));
+    static final Assets EXPLORE = new Assets(
+            "explore.html",
+            "explore.ui.",
+            List.of(
+                    "explore.css",
+                    "api.js",
+                    "explore.js",
+                    "explore-run.js",
+                    "explore-system.js",
+                    "redraw.js",
+                    "shared.js"));
 
     /** Files of the failure page, and the path by which {@code shared.js} imports them. */
-    private static final List<String> SHARED = List.of("theme.css", "elements.js", "messages.js", "log-cell.js");
+    private static final List<String> SHARED =
+            List.of("theme.css", "elements.js", "messages.js", "log-cell.js", "variables.js");
 
     private static final String SHARED_PATH = "/page/src/main/resources/io/multiraft/grader/timeline/";
-
-    /** The catalogue's entries with these prefixes are the words of the script. */
-    private static final String OWN_WORDS = "clusterpage.ui.";
 
     private static final String SHARED_WORDS = "page.ui.";
 
     record Asset(String contentType, String content) {}
 
-    private Assets() {}
-
-    static Optional<Asset> find(String path) {
+    Optional<Asset> find(String path) {
         if (path.equals("/")) {
             return Optional.of(new Asset("text/html", page()));
         }
-        return find(path, "/", OWN, Assets.class).or(() -> find(path, SHARED_PATH, SHARED, TimelinePage.class));
+        return find(path, "/", own, Assets.class).or(() -> find(path, SHARED_PATH, SHARED, TimelinePage.class));
     }
 
     private static Optional<Asset> find(String path, String folder, List<String> names, Class<?> owner) {
@@ -54,17 +68,17 @@ final class Assets {
                         name.endsWith(".css") ? "text/css" : "text/javascript", FileAccess.resource(owner, name)));
     }
 
-    private static String page() {
-        Map<String, String> patterns = patterns("page", SHARED_WORDS);
-        patterns.putAll(patterns("clusterpage", OWN_WORDS));
-        return FileAccess.resource(Assets.class, "index.html")
+    private String page() {
+        Map<String, String> patterns = patterns(SHARED_WORDS);
+        patterns.putAll(patterns(words));
+        return FileAccess.resource(Assets.class, index)
                 .replace("{{language}}", Language.current().tag())
                 .replace("{{messages}}", TimelinePage.embeddable(patterns));
     }
 
-    private static Map<String, String> patterns(String area, String prefix) {
+    private static Map<String, String> patterns(String prefix) {
         Map<String, String> patterns = new TreeMap<>();
-        Catalogue.area(area).keySet().stream()
+        Catalogue.area(prefix.substring(0, prefix.indexOf('.'))).keySet().stream()
                 .filter(key -> key.startsWith(prefix))
                 .forEach(key ->
                         patterns.put(key.substring(prefix.length()), Catalogue.pattern(key, Language.current())));

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The HTTP server of the page. It listens on the loopback interface only. Other users of the computer can reach that,
+ * The HTTP server of a page. It listens on the loopback interface only. Other users of the computer can reach that,
  * so the view and the actions need a token. Other sites in the user's browser can reach it, too, so it checks the
  * headers {@code Origin} and, against DNS rebinding, {@code Host}.
  */
@@ -61,7 +61,7 @@ final class PageServer implements AutoCloseable {
             new ThreadPoolExecutor(MAX_THREADS, MAX_THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
     private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
 
-    private record Response(int status, String contentType, String body) {
+    record Response(int status, String contentType, String body) {
         static Response json(int status, Object value) {
             return new Response(status, "application/json", Json.toSingleLine(value));
         }
@@ -90,28 +90,35 @@ final class PageServer implements AutoCloseable {
         return URI.create("http://" + HOST + ":" + http.getAddress().getPort() + "/#" + token);
     }
 
+    /** Serves the page of a cluster. */
     void start(Supplier<?> view, Function<Action, ActionResult> actions) {
+        start(Assets.CLUSTER, view, body -> perform(body, actions));
+    }
+
+    /** Serves any page. {@code actions} gets the body of a request that has passed all checks. */
+    void start(Assets assets, Supplier<?> view, Function<byte[], Response> actions) {
         threads.allowCoreThreadTimeOut(true);
         http.setExecutor(threads);
         http.createContext("/", exchange -> {
             try (exchange) {
-                send(exchange, respondOrReport(exchange, view, actions));
+                send(exchange, respondOrReport(exchange, assets, view, actions));
             }
         });
         http.start();
     }
 
-    private Response respondOrReport(HttpExchange exchange, Supplier<?> view, Function<Action, ActionResult> actions)
+    private Response respondOrReport(
+            HttpExchange exchange, Assets assets, Supplier<?> view, Function<byte[], Response> actions)
             throws IOException {
         try {
-            return respond(exchange, view, actions);
+            return respond(exchange, assets, view, actions);
         } catch (RuntimeException e) {
             return Response.refusal(
                     HttpURLConnection.HTTP_INTERNAL_ERROR, Text.of("clusterpage.request-failed", e.toString()));
         }
     }
 
-    private Response respond(HttpExchange exchange, Supplier<?> view, Function<Action, ActionResult> actions)
+    private Response respond(HttpExchange exchange, Assets assets, Supplier<?> view, Function<byte[], Response> actions)
             throws IOException {
         String path = String.valueOf(exchange.getRequestURI().getRawPath());
         if (!isFromOwnPage(exchange.getRequestHeaders())) {
@@ -128,9 +135,9 @@ final class PageServer implements AutoCloseable {
         } else if (path.equals("/api/view")) {
             return ifAllowed(exchange, READING_METHODS, () -> Response.json(HttpURLConnection.HTTP_OK, view.get()));
         } else if (path.equals("/api/action")) {
-            return ifAllowed(exchange, List.of("POST"), () -> perform(body, actions));
+            return ifAllowed(exchange, List.of("POST"), () -> actions.apply(body));
         }
-        return Assets.find(path)
+        return assets.find(path)
                 .map(asset -> ifAllowed(
                         exchange,
                         READING_METHODS,

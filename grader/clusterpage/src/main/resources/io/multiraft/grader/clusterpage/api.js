@@ -24,7 +24,7 @@ import { say } from './shared.js';
  * @param {RequestInit} options
  * @returns {Promise<any>} the reply; a failed {@link Result} if the request was refused or got no reply
  */
-async function request(path, options) {
+export async function request(path, options) {
   try {
     const response = await fetch(path, { ...options, headers: { Authorization: `Bearer ${location.hash.slice(1)}` } });
     return await response.json();

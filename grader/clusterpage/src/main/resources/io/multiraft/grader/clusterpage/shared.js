@@ -3,5 +3,6 @@
 // looks for them. A browser ignores each `..` above the root, and `Assets` serves them at the path that remains.
 
 export { html, svg } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/elements.js';
-export { logCell } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/log-cell.js';
+export { lastEntries, logCell } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/log-cell.js';
 export { roleName, say } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/messages.js';
+export { variableSection } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/variables.js';

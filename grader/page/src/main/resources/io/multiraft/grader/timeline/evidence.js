@@ -3,7 +3,7 @@
 
 import { html } from './elements.js';
 import { say } from './messages.js';
-import { parseLog } from './state-panel.js';
+import { parseLog } from './log-cell.js';
 
 /** @typedef {{name: string, type: string, value: string | number}} Argument */
 /** @typedef {{name: string, words: string}} Value */

@@ -1,7 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws an entry of a log, for the failure page and for the cluster page.
+// Reads and draws the entries of a log, for all pages.
 
 import { html } from './elements.js';
+
+/**
+ * The entries of a log such as `compacted up to 3 4..6@1 7@2`, as segments.
+ *
+ * @param {string} text
+ */
+export function parseLog(text) {
+  return [...String(text).matchAll(/(\d+)(?:\.\.(\d+))?@(\d+|\?)/g)].map(([, from, to, term]) => ({
+    from: Number(from),
+    to: Number(to ?? from),
+    term,
+  }));
+}
+
+/**
+ * The last entries of each segment of a log.
+ *
+ * @param {string} text
+ * @param {number} limit
+ */
+export function lastEntries(text, limit) {
+  return parseLog(text).flatMap(({ from, to, term }) => {
+    const first = Math.max(from, to - limit + 1);
+    return Array.from({ length: to - first + 1 }, (none, offset) => ({ index: first + offset, term }));
+  });
+}
 
 /**
  * An entry as a cell that shows its index above its term, and has the colour of this term.

@@ -2,7 +2,7 @@
 // The details of an event: the message by its fields, what the node did, and its state with what has changed.
 
 import { html } from './elements.js';
-import { logCell } from './log-cell.js';
+import { lastEntries, logCell } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { Run } from './run.js';
 import { variableSection } from './variables.js';
@@ -16,24 +16,11 @@ function list(title, lines, className = '') {
   return html('section', { class: className }, html('h3', {}, title), html('ul', {}, ...lines.map((line) => html('li', {}, line))));
 }
 
-/** The entries of a log such as `compacted up to 3 4..6@1 7@2`, as segments. */
-export function parseLog(text) {
-  return [...String(text).matchAll(/(\d+)(?:\.\.(\d+))?@(\d+|\?)/g)].map(([, from, to, term]) => ({
-    from: Number(from),
-    to: Number(to ?? from),
-    term,
-  }));
-}
-
 /** The last entries of a log as cells, coloured by term. */
 function logCells(text, before) {
-  const entries = (log) => parseLog(log).flatMap(({ from, to, term }) => {
-    const first = Math.max(from, to - MAX_LOG_CELLS + 1);
-    return Array.from({ length: to - first + 1 }, (none, offset) => ({ index: first + offset, term }));
-  });
-  const all = entries(text);
+  const all = lastEntries(text, MAX_LOG_CELLS);
   if (!all.length) return html('span', {}, String(text) || say('empty'));
-  const old = new Map(entries(before ?? '').map(({ index, term }) => [index, term]));
+  const old = new Map(lastEntries(before ?? '', MAX_LOG_CELLS).map(({ index, term }) => [index, term]));
   const cells = all.slice(-MAX_LOG_CELLS).map(({ index, term }) =>
     logCell(index, term, before !== undefined && old.get(index) !== term ? ['changed'] : []),
   );

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.clusterpage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.explore.InvalidRunException;
+import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.explore.session.RunView;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+
+/** The page of {@code ./lab explore} and {@code ./lab puzzle}. */
+public final class ExplorePage implements AutoCloseable {
+    private final PageServer server;
+    private final RunSession session;
+
+    /** {@code view} is null if the page stays as it is. */
+    record Reply(boolean ok, String message, RunView view) {}
+
+    /**
+     * Serves {@code session}; port 0 chooses a free one.
+     *
+     * @throws CannotRunException if the port cannot be used
+     */
+    public ExplorePage(RunSession session, int port) {
+        this.session = session;
+        try {
+            server = new PageServer(port);
+        } catch (IOException e) {
+            throw new CannotRunException(Text.format("explore.cannot-listen", port, e.getMessage()), e);
+        }
+        server.start(Assets.EXPLORE, () -> reply(() -> showing(session.view())), this::respond);
+    }
+
+    /** The address of the page, with its token. */
+    public URI address() {
+        return server.address();
+    }
+
+    private PageServer.Response respond(byte[] body) {
+        JsonNode request;
+        try {
+            request = Json.parse(new String(body, StandardCharsets.UTF_8), JsonNode.class);
+        } catch (UncheckedIOException e) {
+            return PageServer.Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("clusterpage.no-action"));
+        }
+        return PageServer.Response.json(HttpURLConnection.HTTP_OK, reply(() -> perform(request)));
+    }
+
+    private Reply perform(JsonNode request) {
+        return switch (request.path("action").asText()) {
+            case "add" ->
+                showing(session.add(
+                        request.path("after").asInt(Integer.MAX_VALUE),
+                        request.path("line").asText()));
+            case "go-to" -> showing(session.goTo(request.path("count").asInt()));
+            case "compare" -> showing(session.compare(request.path("correct").asBoolean()));
+            case "open" -> showing(session.openPuzzle(request.path("puzzle").asText()));
+            case "fork" -> showing(session.forkAt(request.path("event").asLong()));
+            case "save" -> new Reply(true, session.save().shown(), null);
+            default -> refusal(Text.of("clusterpage.no-action"));
+        };
+    }
+
+    private synchronized Reply reply(Supplier<Reply> work) {
+        try {
+            return work.get();
+        } catch (ImplementationException e) {
+            return refusal(e.text());
+        } catch (InvalidRunException e) {
+            return refusal(e.reason());
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            return refusal(Text.verbatim(e.getMessage()));
+        }
+    }
+
+    private static Reply showing(RunView view) {
+        return new Reply(true, "", view);
+    }
+
+    private static Reply refusal(Text reason) {
+        return new Reply(false, reason.shown(), null);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
