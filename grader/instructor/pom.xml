@@ -68,9 +68,8 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-lab4</artifactId>
+      <artifactId>grader-explore</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

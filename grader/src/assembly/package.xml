@@ -53,6 +53,7 @@
         <include>grader/host/pom.xml</include>
         <include>grader/host/src/main/**</include>
         <include>grader/points.properties</include>
+        <include>grader/puzzles/**</include>
         <include>grader/src/test/mutants/**</include>
         <include>grader/src/test/variants/**</include>
       </includes>

@@ -42,7 +42,8 @@ final class CourseNewCommand extends Subcommand {
         printLine("wrote the repository for your students to " + folder);
         for (String lab : labs) {
             FileAccess.write(
-                    references.resolve(ReferenceJar.fileName(lab)), PublishedReference.jar(LabHome.path(), lab));
+                    references.resolve(ReferenceJar.fileName(lab)),
+                    PublishedReference.jar(LabHome.path(), lab, this::printLine));
         }
         printLine("wrote the finished labs to " + folder.resolveSibling(references.getFileName())
                 + "; publish each file after the deadline of its lab");

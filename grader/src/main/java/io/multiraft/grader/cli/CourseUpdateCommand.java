@@ -66,7 +66,7 @@ final class CourseUpdateCommand extends Subcommand {
     /** The reference is compiled against the given code. One that was not published is not added to the repository. */
     private void updateReference(String lab, List<Path> jars) {
         if (!jars.isEmpty()) {
-            byte[] content = PublishedReference.jar(LabHome.path(), lab);
+            byte[] content = PublishedReference.jar(LabHome.path(), lab, this::printLine);
             for (Path jar : jars) {
                 if (!Files.exists(jar) || !Arrays.equals(content, FileAccess.readBytes(jar))) {
                     FileAccess.write(jar, content);

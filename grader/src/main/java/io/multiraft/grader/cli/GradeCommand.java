@@ -7,6 +7,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.TextReport;
@@ -65,7 +66,11 @@ final class GradeCommand extends Subcommand {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
             throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
-        List<TestCase> tests = new TestCatalogue().select(targets);
+        PuzzleGrading puzzles = PuzzleGrading.of(LabHome.path(), targets);
+        List<String> others = targets.stream()
+                .filter(target -> !PuzzleGrading.namesOnlyPuzzles(target))
+                .toList();
+        List<TestCase> tests = others.isEmpty() ? List.of() : new TestCatalogue().select(others);
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(err());
         long startNanos = System.nanoTime();
@@ -91,20 +96,21 @@ final class GradeCommand extends Subcommand {
             return ExitCode.FAILURE;
         }
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
-        if (sandbox.isEmpty()) {
+        if (sandbox.isEmpty() && !tests.isEmpty()) {
             savedProgress.recordFailure(report.get(), layers.choice());
         }
-        return publish(tests, report.get(), (System.nanoTime() - startNanos) / 1e9, savedProgress);
+        // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
+        if (schedules == null) {
+            savedProgress.recordResults(report.get());
+        }
+        GradeReport whole = puzzles.addTo(report.get(), layers.choice().defaultImplementation());
+        return publish(tests, whole, (System.nanoTime() - startNanos) / 1e9);
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(List<TestCase> tests, GradeReport report, double seconds, ProgressFile savedProgress) {
+    private int publish(List<TestCase> tests, GradeReport report, double seconds) {
         new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
 
-        // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
-        if (schedules == null) {
-            savedProgress.recordResults(report);
-        }
         if (json != null) {
             Json.write(json, report);
         }

@@ -57,6 +57,8 @@ public final class Lab implements Callable<Integer> {
             HintCommand.class,
             ReplayCommand.class,
             ShowCommand.class,
+            ExploreCommand.class,
+            PuzzleCommand.class,
             TestsCommand.class,
             TestCommand.class,
             MutantsCommand.class,

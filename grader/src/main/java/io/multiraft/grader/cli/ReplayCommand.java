@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.explore.PlayerProcess;
+import io.multiraft.grader.explore.session.OpenRun;
+import io.multiraft.grader.explore.session.RunReport;
+import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -32,7 +36,7 @@ import picocli.CommandLine.Parameters;
 /** Repeats one run exactly and prints its trace. */
 @Command(name = "replay")
 final class ReplayCommand extends Subcommand {
-    @Parameters(paramLabel = "FILE.schedule.json", descriptionKey = "FILE", arity = "0..1")
+    @Parameters(paramLabel = "FILE", descriptionKey = "FILE", arity = "0..1")
     private Path file;
 
     @Option(names = "--test", paramLabel = "NAME")
@@ -56,6 +60,9 @@ final class ReplayCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        if (file != null && !OpenRun.isSchedule(file)) {
+            return replay(OpenRun.read(file));
+        }
         ImplementationChoice choice = layers.choice();
         if (file == null && test == null) {
             LastFailure failure = useLastFailure();
@@ -78,6 +85,18 @@ final class ReplayCommand extends Subcommand {
             return outcome.hasPassed()
                     ? ExitCode.OK
                     : outcome instanceof RunOutcome.GraderError ? ExitCode.INTERNAL_ERROR : ExitCode.FAILURE;
+        }
+    }
+
+    private int replay(OpenRun run) {
+        if (html != null || test != null || seed != null) {
+            throw new IllegalArgumentException(Text.format("explore.not-for-runs", file));
+        }
+        ImplementationChoice choice = RunSession.chooseCode(layers, run.run(), this::printNotice);
+        try (PlayerProcess player = new PlayerProcess(debuggerOptions())) {
+            return new RunReport(out()).print(new RunSession(LabHome.path(), choice, player, run))
+                    ? ExitCode.OK
+                    : ExitCode.FAILURE;
         }
     }
 

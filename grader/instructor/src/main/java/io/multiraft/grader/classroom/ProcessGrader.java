@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.publish.GraderProgram;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -29,6 +30,7 @@ public final class ProcessGrader implements CodeGrader {
     private final String lab;
     private final TestCatalogue catalogue = new TestCatalogue();
     private final List<TestCase> tests;
+    private final PuzzleGrading puzzles;
     private final String version;
 
     /** {@code home} is the root of this repository. */
@@ -36,9 +38,10 @@ public final class ProcessGrader implements CodeGrader {
         this.home = home;
         this.lab = lab;
         tests = catalogue.ofLab(lab, "");
+        puzzles = PuzzleGrading.of(home, List.of(lab));
         version = Hashing.sha256()
                 .newHasher()
-                .putString(tests.toString(), StandardCharsets.UTF_8)
+                .putString(tests + puzzles.version(), StandardCharsets.UTF_8)
                 .putBytes(GraderProgram.hash().asBytes())
                 .hash()
                 .toString()
@@ -52,7 +55,7 @@ public final class ProcessGrader implements CodeGrader {
 
     @Override
     public long maxPoints() {
-        return tests.stream().mapToLong(TestCase::points).sum();
+        return tests.stream().mapToLong(TestCase::points).sum() + puzzles.maxPoints();
     }
 
     @Override

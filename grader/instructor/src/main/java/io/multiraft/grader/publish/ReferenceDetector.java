@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import io.multiraft.grader.explore.InvalidRunException;
+import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,11 +37,13 @@ final class ReferenceDetector {
     /** Mutants and variants can be too short to be recognised by their code. */
     private static final Pattern PATCH = Pattern.compile("(?m)\\A(bug|variant): |^(---|\\+\\+\\+) [ab]/solutions/");
 
+    private final List<RunFile> answers;
     private final SourceFragments sources = new SourceFragments();
     private final CompiledMethods methods = new CompiledMethods();
 
     /** Reads the reference of the repository {@code home}. */
     ReferenceDetector(Path home) {
+        answers = new Puzzles(home).answers();
         List<Skeleton.ReferenceFile> reference = Skeleton.labs(home).stream()
                 .flatMap(lab -> Skeleton.referenceFiles(home, lab).stream())
                 .toList();
@@ -70,7 +76,7 @@ final class ReferenceDetector {
     }
 
     /**
-     * Returns a line for each hidden test, and for each file that contains code of the reference. If {@code content} is
+     * Returns a line for each hidden test, each answer to a puzzle, and each file with code of the reference. If {@code content} is
      * an archive, looks at all files in it.
      */
     List<String> findIn(String name, byte[] content) {
@@ -83,10 +89,26 @@ final class ReferenceDetector {
         } else if (startsWith(content, 0x1f, 0x8b)) {
             return findIn(name, gunzip(content));
         }
+        if (content.length <= RunFile.MAX_BYTES
+                && !isClassFile(content)
+                && isAnswer(TextFile.decode(content).text())) {
+            return List.of(name + " is an answer to a puzzle");
+        }
         Optional<String> found =
                 isClassFile(content) ? methods.find(content) : findInText(new String(content, StandardCharsets.UTF_8));
         return found.map(where -> name + " contains code of the reference: " + where).stream()
                 .toList();
+    }
+
+    /** Whether {@code text} is a run for a puzzle, or has the actions of one of the instructor's answers. */
+    private boolean isAnswer(String text) {
+        try {
+            RunFile run = new RunFile(text);
+            return !run.actions().isEmpty()
+                    && (run.puzzle().isPresent() || answers.stream().anyMatch(run::hasActionsOf));
+        } catch (InvalidRunException e) {
+            return false;
+        }
     }
 
     private Optional<String> findInText(String text) {

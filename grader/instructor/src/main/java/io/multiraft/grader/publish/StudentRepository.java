@@ -8,6 +8,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
@@ -40,6 +41,7 @@ public final class StudentRepository {
     private static final List<String> PAGES = List.of(
             "docs/programming-model.md",
             "docs/testing.md",
+            "docs/explore.md",
             "docs/book-map.md",
             "docs/simulation.md",
             "docs/glossary.md",
@@ -95,6 +97,7 @@ public final class StudentRepository {
         addToolFiles();
         addDocuments();
         addPoints();
+        Puzzles.files(home).forEach(file -> copy(FileAccess.relativePath(home, file), text -> text));
         addTestKit();
     }
 

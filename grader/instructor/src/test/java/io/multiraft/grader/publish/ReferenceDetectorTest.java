@@ -3,15 +3,26 @@ package io.multiraft.grader.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.explore.LocalPlayer;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.puzzle.Answer;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleCode;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,6 +43,29 @@ class ReferenceDetectorTest {
                 }
             }
         }
+    }
+
+    @Test
+    void anAnswerIsFoundAlsoWithoutItsFirstLine() {
+        assertThat(new Puzzles(HOME).answers()).isNotEmpty().allSatisfy(answer -> {
+            assertThat(find(answer.text())).containsExactly("file is an answer to a puzzle");
+            assertThat(find(answer.text().replaceFirst(".*", ""))).hasSize(1);
+        });
+        assertThat(find("timeout n1")).isEmpty();
+    }
+
+    @Test
+    @Tag("ci")
+    void aFaultySystemIsCodeOfTheReferenceAndRunsFromItsJar(@TempDir Path student) {
+        Puzzle puzzle = new Puzzles(HOME).named("two-votes");
+        SortedMap<String, byte[]> faulty = new PuzzleCode(HOME).publishedFiles(puzzle);
+        FileAccess.write(student.resolve("reference/lab1-reference.jar"), PublishedReference.jar(HOME, "lab1", faulty));
+        RunFile run = RunFile.read(HOME.resolve(puzzle.referenceAnswerPath()));
+
+        assertThat(DETECTOR.findIn("x", new Jar(faulty).toBytes())).isNotEmpty();
+        assertThat(Answer.of(puzzle, run, new PuzzleCode(student), new LocalPlayer())
+                        .counts())
+                .isTrue();
     }
 
     @Test
@@ -74,7 +108,7 @@ class ReferenceDetectorTest {
 
     @Test
     void compiledCodeIsFoundWithoutDebugInformation() {
-        byte[] jar = PublishedReference.jar(HOME, "lab1");
+        byte[] jar = PublishedReference.jar(HOME, "lab1", Map.of());
         assertThat(DETECTOR.findIn("x", jar))
                 .anyMatch(line -> line.contains("the compiled method io.multiraft.solutions.lab1.RaftNode."));
     }

@@ -18,6 +18,8 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Jar;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.run.Grading;
@@ -67,6 +69,10 @@ public final class SubmitCommand extends Subcommand {
         }
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(chosen).forEach(each -> files.putAll(filesOf(each)));
+        StudentCode.puzzlesUpTo(chosen, home).stream()
+                .map(Puzzle::answerPath)
+                .filter(path -> Files.isRegularFile(home.resolve(path)))
+                .forEach(path -> files.put(path, FileAccess.readBytes(home.resolve(path))));
         try (TemporaryFolder folder = new TemporaryFolder("lab-submit-")) {
             Path packed = Files.write(folder.path().resolve("submission.zip"), Jar.zip(files, TIME_OF_ENTRIES));
             StudentCode code = StudentCode.read(new Submission("submission", packed), chosen, home);
@@ -127,6 +133,7 @@ public final class SubmitCommand extends Subcommand {
             printLine(Text.format("feedback.archive-gets-no-points", archive));
             return ExitCode.FAILURE;
         }
+        report = PuzzleGrading.of(home, List.of(chosen)).addTo(report, code.toString());
         report.shownNotes().forEach(this::printLine);
         for (Step step : report.labs().get(0).steps()) {
             printLine("  " + step.step() + "  " + step.score() + "/" + step.max());

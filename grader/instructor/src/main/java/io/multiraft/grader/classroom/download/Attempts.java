@@ -125,6 +125,7 @@ final class Attempts {
             return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure);
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
+        parts.forEach(part -> files.putAll(part.code().answers()));
         StudentCode code = new StudentCode(
                 files,
                 parts.stream()

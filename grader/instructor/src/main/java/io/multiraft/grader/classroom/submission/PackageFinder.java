@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.publish.ReleasedFiles;
+import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
@@ -58,7 +60,7 @@ final class PackageFinder {
         this.submitted = submitted;
         this.home = home;
         submitted.forEach((path, content) -> {
-            if (!("/" + path).contains("/src/test/")) {
+            if (!("/" + path).contains("/src/test/") && !path.endsWith(RunFile.EXTENSION)) {
                 Declaration.in(TextFile.decode(content).text()).ifPresent(found -> declarations.put(path, found));
             }
         });
@@ -91,6 +93,20 @@ final class PackageFinder {
                 .forEach(path -> remarks.add(Text.of("feedback.copy-not-used", path)));
         files.keySet().retainAll(selected);
         return files;
+    }
+
+    /** The answer to {@code puzzle}. Of several, that in the repository from which {@link #filesOf} took {@code lab}. */
+    Optional<byte[]> answerTo(Puzzle puzzle, String lab) {
+        List<String> paths = submitted.keySet().stream()
+                .filter(path -> ("/" + path).endsWith("/" + puzzle.name() + RunFile.EXTENSION))
+                .filter(path -> !path.endsWith(puzzle.referenceAnswerPath())) // a clone of this project has them
+                .toList();
+        paths = prefer(paths, (rootOf(chosenFolders.getOrDefault(lab, ""), lab) + puzzle.answerPath())::equals);
+        paths = prefer(
+                paths,
+                path -> !BACKUP.matcher(path.substring(0, path.lastIndexOf('/') + 1))
+                        .find());
+        return paths.stream().findFirst().map(path -> submitted.get(path));
     }
 
     /** Each rule applies only if it leaves a copy. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The source files of one submission, by their paths. All other files are ignored. The number and size of the source
+ * The source files and runs of one submission, by path. All other files are ignored. The number and size of the source
  * files are limited, so that no submission can fill the memory.
  */
 final class SourceFiles {
@@ -51,7 +52,7 @@ final class SourceFiles {
     }
 
     boolean isEmpty() {
-        return contents.isEmpty();
+        return contents.keySet().stream().allMatch(path -> path.endsWith(RunFile.EXTENSION));
     }
 
     /** Adds the file {@code path} if it is a source file. Only then is its content read. */
@@ -67,7 +68,8 @@ final class SourceFiles {
         } else if (path.length() > MAX_PATH_LENGTH) {
             throw new RejectedSubmissionException(Text.of("feedback.path-too-long", path));
         }
-        byte[] bytes = content.readNBytes(MAX_FILE_BYTES + 1);
+        // a run that is too long, or an installer with this extension, is no reason to reject the code
+        byte[] bytes = content.readNBytes((path.endsWith(RunFile.EXTENSION) ? RunFile.MAX_BYTES : MAX_FILE_BYTES) + 1);
         if (bytes.length > MAX_FILE_BYTES
                 || totalBytes + bytes.length > MAX_TOTAL_BYTES
                 || contents.size() == MAX_FILES) {
@@ -96,7 +98,7 @@ final class SourceFiles {
             return false;
         }
         String name = segments.get(segments.size() - 1);
-        return name.endsWith(".java") || name.endsWith(".proto");
+        return name.endsWith(".java") || name.endsWith(".proto") || name.endsWith(RunFile.EXTENSION);
     }
 
     /** Whether a file is hidden, or was created by macOS or Maven. */

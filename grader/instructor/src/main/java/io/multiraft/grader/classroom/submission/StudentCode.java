@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
@@ -14,13 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The packages that a student has written, for a lab and all earlier labs.
+ * The packages and the answers to puzzles that a student has written, for a lab and all earlier labs.
  *
  * @param files contents by path; the paths are those of a student's repository, wherever the files were in the
  *     submission
@@ -77,6 +82,11 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
             finder.filesOf(each).forEach((path, content) -> code.put(folderOf(each) + path, content));
             requireSmallPackage(code, Layer.firstOf(each));
         }
+        if (sources.contents().keySet().stream().anyMatch(path -> path.endsWith(RunFile.EXTENSION))) {
+            puzzlesUpTo(lab, home)
+                    .forEach(puzzle ->
+                            finder.answerTo(puzzle, lab).ifPresent(answer -> code.put(puzzle.answerPath(), answer)));
+        }
         requireValidNames(code);
         List<Text> remarks = new ArrayList<>(finder.remarks());
         remarks.addAll(sources.remarks());
@@ -98,6 +108,19 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                 .distinct()
                 .filter(each -> each.compareTo(lab) <= 0)
                 .toList();
+    }
+
+    /** The puzzles whose answers belong to a submission for {@code lab}, whether they count or not. */
+    public static List<Puzzle> puzzlesUpTo(String lab, Path home) {
+        return new Puzzles(home)
+                .all().stream()
+                        .filter(puzzle -> labsUpTo(lab).contains(puzzle.lab()))
+                        .toList();
+    }
+
+    /** The answers to puzzles among the files. */
+    public Map<String, byte[]> answers() {
+        return Maps.filterKeys(files, path -> path.endsWith(RunFile.EXTENSION));
     }
 
     /** The files in the package of {@code lab}. */

@@ -5,6 +5,7 @@ import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.util.List;
@@ -60,8 +61,10 @@ public final class HtmlTable {
         for (StepStatistics step : table.steps()) {
             int failed = step.graded() - step.complete() - step.notStarted();
             html.append("<tr><td>")
-                    .append(escaped(
-                            step.step() + " " + LabStep.named(step.step()).title()));
+                    .append(escaped(step.step() + " "
+                            + (PuzzleGrading.namesOnlyPuzzles(step.step())
+                                    ? "puzzles"
+                                    : LabStep.named(step.step()).title())));
             String complete = step.complete() + " of " + step.graded();
             html.append("<td><div class=bar title=\"" + complete + "\">");
             html.append("<span class=passed style=\"flex:" + step.complete() + "\"></span>");
@@ -116,7 +119,9 @@ public final class HtmlTable {
 
     private static List<String> stepsOf(String lab, List<String> steps) {
         return steps.stream()
-                .filter(step -> LabStep.named(step).lab().equals(lab))
+                .filter(step -> LabStep.find(step)
+                        .map(known -> known.lab().equals(lab))
+                        .orElse(step.equals(PuzzleGrading.stepOf(lab))))
                 .toList();
     }
 

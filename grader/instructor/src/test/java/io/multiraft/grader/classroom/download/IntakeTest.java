@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,6 +91,33 @@ class IntakeTest {
 
     private static String code(HandIn handIn, String type) {
         return text(handIn.code().files().get(SampleFiles.LAB1 + type + ".java"));
+    }
+
+    @Test
+    void onlyTheStudentsOwnAnswersToKnownPuzzlesAreTaken() {
+        String puzzles = "grader/puzzles/lab1.toml";
+        FileAccess.write(
+                folder.resolve("home").resolve(puzzles),
+                FileAccess.readBytes(LabHome.path().resolve(puzzles)));
+        files.put(
+                "1001.zip",
+                zip(Map.of(
+                        SampleFiles.LAB1 + "Node.java",
+                        source("Node", ""),
+                        "a/two-votes.run",
+                        bytes("a draft"),
+                        "lab1-raft/puzzles/two-votes.run",
+                        bytes("mine"),
+                        "late-vote.run",
+                        bytes("elsewhere"),
+                        "grader/puzzles/answers/figure-8.run",
+                        bytes("not mine"),
+                        "installer.run",
+                        new byte[3_000_000])));
+
+        assertThat(Maps.transformValues(newest().code().answers(), answer -> text(answer)))
+                .isEqualTo(Map.of(
+                        "lab1-raft/puzzles/two-votes.run", "mine", "lab1-raft/puzzles/late-vote.run", "elsewhere"));
     }
 
     @ParameterizedTest

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.explore.SystemKind;
+import io.multiraft.grader.explore.session.OpenRun;
+import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.progress.LastFailure;
+import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.text.Names;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Opens a new system, a saved run or a failed randomized run on the page. */
+@Command(name = "explore")
+final class ExploreCommand extends SteppingCommand {
+    private static final String LAST_FAILURE = "failure";
+
+    @Parameters(paramLabel = "START", descriptionKey = "START", arity = "0..1")
+    private String start = "raft";
+
+    @Option(names = "--servers", paramLabel = "N")
+    private Integer servers;
+
+    @Option(names = "--snapshots")
+    private boolean snapshots;
+
+    @Option(names = "--event", paramLabel = "N")
+    private Integer event;
+
+    @Mixin
+    private AllLayerOptions layers;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Optional<SystemKind> system = SystemKind.find(start);
+        if (system.isPresent()) {
+            return serve(new OpenRun(unusedFile(), newRun(system.get()), Optional.empty()));
+        } else if (servers != null || snapshots) {
+            throw new IllegalArgumentException(Text.format("explore.only-for-new-system"));
+        } else if (start.equals(LAST_FAILURE)) {
+            LastFailure failure = new ProgressFile(LabHome.path())
+                    .lastFailure()
+                    .filter(last -> last.schedule() != null)
+                    .orElseThrow(() -> new IllegalArgumentException(Text.format("explore.no-randomized-failure")));
+            return fork(
+                    LabHome.path().resolve(failure.schedule()),
+                    layers.isSpecified() ? layers.choice() : failure.implementation());
+        }
+        Path file = Path.of(start);
+        if (!Files.exists(file)) {
+            List<String> names = Stream.concat(
+                            Stream.of(SystemKind.values()).map(SystemKind::word), Stream.of(LAST_FAILURE))
+                    .toList();
+            throw new IllegalArgumentException(Text.format(
+                    "explore.no-such-start", start, Names.didYouMean(start, names.stream()), Text.list(names)));
+        }
+        return OpenRun.isSchedule(file) ? fork(file, layers.choice()) : serve(OpenRun.read(file));
+    }
+
+    private RunFile newRun(SystemKind system) {
+        if (servers != null && (servers < 1 || servers > RunFile.MAX_SERVERS)) {
+            throw new IllegalArgumentException(Text.format("explore.invalid-servers", RunFile.MAX_SERVERS));
+        }
+        return RunFile.of(system, servers == null ? system.defaultServers() : servers, snapshots);
+    }
+
+    private int serve(OpenRun run) throws InterruptedException {
+        if (event != null) {
+            throw new IllegalArgumentException(Text.format("explore.only-for-failure"));
+        }
+        return serve(run, RunSession.chooseCode(layers, run.run(), this::printNotice), RunSession::view);
+    }
+
+    private int fork(Path schedule, ImplementationChoice choice) throws InterruptedException {
+        if (event != null && event < 0) {
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--event"));
+        }
+        OpenRun run = new OpenRun(
+                unusedFile(), RunFile.fromEvent(event == null ? 0 : event), Optional.of(StoredSchedule.read(schedule)));
+        return serve(run, choice, event == null ? RunSession::forkBeforeEnd : RunSession::view);
+    }
+
+    private static Path unusedFile() {
+        return Stream.iterate(1, number -> number + 1)
+                .map(number -> Path.of("explore-" + number + RunFile.EXTENSION))
+                .filter(file -> !Files.exists(file))
+                .findFirst()
+                .orElseThrow();
+    }
+}
