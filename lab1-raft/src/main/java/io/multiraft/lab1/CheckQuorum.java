@@ -5,10 +5,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.raft.RaftOptions;
 
-/**
- * Optional step 1E: a leader that does not hear from a majority steps down (Raft dissertation, §6.2). Otherwise its
- * heartbeats could keep the others from electing a leader that is able to commit.
- */
+/** Optional step 1E: a leader that does not hear from a majority steps down (Raft dissertation, §6.2). */
 final class CheckQuorum {
     private final RaftNode node;
     private final NodeContext context;

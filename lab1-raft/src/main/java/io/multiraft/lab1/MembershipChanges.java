@@ -82,8 +82,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its term
-     * and these entries may not be on any disk yet, so its requests must wait for the durability barrier.
+     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its
+     * requests must wait for the durability barrier.
      */
     boolean mayHaveDecidedAlone() {
         // TODO 1G

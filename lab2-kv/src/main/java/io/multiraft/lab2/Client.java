@@ -14,8 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * A client of the key-value store. It sends one command at a time, because the servers record only the last command of
- * each client. All attempts of a command use the same sequence number, because a failed attempt may still have been
- * executed.
+ * each client. All attempts of a command use the same sequence number.
  */
 final class Client implements KvClient {
     private final List<Address> servers;

@@ -15,9 +15,8 @@ import java.util.function.Consumer;
  * The requests that have not completed yet. A command waits until its log entry is applied. A read waits until the log
  * is applied up to its read index.
  *
- * <p>An index alone does not identify an entry: after a change of leader, a different entry can be committed at the
- * same index. Therefore all requests complete when leadership is lost ({@link #leadershipLost}), and an applied entry
- * is compared with the proposed one.
+ * <p>All requests complete when leadership is lost ({@link #leadershipLost}), and an applied entry is compared with the
+ * proposed one.
  */
 final class PendingRequests {
 

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /**
  * One server of a group that replicates an application. It proposes commands to Raft, executes them once they are
  * committed, and completes the requests that wait for them. A command takes effect when it is applied, not when it is
- * received: only then are all earlier commands known, and every server reaches the same result.
+ * received.
  *
  * @param <C> a command of the application
  */

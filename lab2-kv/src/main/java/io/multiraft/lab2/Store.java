@@ -15,8 +15,7 @@ import io.multiraft.service.StateReader;
 
 /**
  * The key-value store. It keeps all data in the {@link State} that is passed to it and is deterministic, so that all
- * servers return the same replies. Every reply of {@link #execute} is recorded in the client's session, even an error:
- * a command that has failed must not succeed when a delayed duplicate arrives.
+ * servers return the same replies. Every reply of {@link #execute} is recorded in the client's session, even an error.
  */
 final class Store implements Application<KvCommand> {
     private static final KvReply OK = KvReply.getDefaultInstance();

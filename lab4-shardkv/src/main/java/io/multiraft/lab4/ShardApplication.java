@@ -15,7 +15,7 @@ import io.multiraft.shard.record.GroupCommand;
 
 /**
  * The application that a group replicates. The log contains the commands of clients and all changes of the group's
- * buckets. So all servers agree whether a client's command comes before or after the loss of its bucket.
+ * buckets.
  */
 final class ShardApplication implements Application<GroupCommand> {
     private static final ByteString WRONG_GROUP =

@@ -29,6 +29,17 @@ class TranslatedMessagesTest {
     /** A parameter of the catalogue or a variable of picocli. One that only chooses a plural need not be translated. */
     private static final Pattern VALUE = Pattern.compile("\\{[a-z]\\w*}|\\$\\{[^}]*}");
 
+    /** Words to avoid, and those of the glossary. */
+    private static final Map<Pattern, String> TERMS = Map.of(
+            Pattern.compile("(命令|请求|冻结|移交|桶|旧|份)的?副本"), "重复请求, 冻结数据 or 拷贝; 副本 is a replica",
+            Pattern.compile("发起[^，。]{0,12}提案"), "提议",
+            Pattern.compile("(?<!超)过半数(?!以上)|多数派"), "半数以上",
+            Pattern.compile("应答|答复"), "回复",
+            Pattern.compile("评分器"), "评测器",
+            Pattern.compile("可选步骤"), "选做步骤",
+            Pattern.compile("移交领导权|领导权移交"), "转移领导权",
+            Pattern.compile("(客户端|服务器|分组|桶)一[得收拿]?到"), "…后立即, because 一 reads as a number");
+
     private static Set<String> valuesOf(String pattern) {
         return VALUE.matcher(pattern).results().map(MatchResult::group).collect(Collectors.toSet());
     }
@@ -73,6 +84,19 @@ class TranslatedMessagesTest {
         patterns("text/.+_zh")
                 .forEach((key, pattern) ->
                         assertThat(Catalogue.pattern(key, Language.CHINESE)).isEqualTo(pattern));
+    }
+
+    @Test
+    void messagesCommentsAndPagesUseOneTermForEachIdea() throws IOException {
+        Map<String, String> texts = patterns(".+_zh");
+        for (String page : TranslationsTest.chinesePages()) {
+            texts.put(page, Files.readString(GraderSources.HOME.resolve(page)));
+        }
+        List<String> mistakes = new ArrayList<>();
+        TERMS.forEach((avoided, term) -> texts.forEach((name, text) -> avoided.matcher(text)
+                .results()
+                .forEach(found -> mistakes.add(name + ": instead of " + found.group() + ", write " + term))));
+        assertThat(mistakes).isEmpty();
     }
 
     @Test

@@ -8,10 +8,7 @@ import io.multiraft.solutions.lab1.RoleState.Leader;
 import java.util.HashSet;
 import java.util.Set;
 
-/**
- * Optional step 1E: a leader that does not hear from a majority steps down (Raft dissertation, §6.2). Otherwise its
- * heartbeats could keep the others from electing a leader that is able to commit.
- */
+/** Optional step 1E: a leader that does not hear from a majority steps down (Raft dissertation, §6.2). */
 final class CheckQuorum {
     private final RaftNode node;
     private final NodeContext context;
@@ -33,6 +30,7 @@ final class CheckQuorum {
     /** Begins a period in which a majority must reply. Called when this server becomes the leader. */
     void beginPeriod() {
         // region 1E |
+        // the heartbeats of a leader that cannot commit would keep the others from electing one that can
         if (options.preVote()) {
             active.clear();
             active.add(context.self());

@@ -176,11 +176,12 @@ final class MembershipChanges {
     }
 
     /**
-     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its term
-     * and these entries may not be on any disk yet, so its requests must wait for the durability barrier.
+     * Whether the leader may have been elected, or may have committed entries, without any other server. Then its
+     * requests must wait for the durability barrier.
      */
     boolean mayHaveDecidedAlone() {
         // region 1G | return false;
+        // what a sole voter has decided may not be on any disk yet
         return history.latest().voters().size() == 1
                 || (!isLatestCommitted() && previous().voters().size() == 1);
         // endregion

@@ -17,8 +17,7 @@ import java.util.stream.LongStream;
  * <p>Leadership is confirmed in rounds. A round covers all reads that are waiting when it begins. Its read index is the
  * commitIndex at that time. A follower confirms a round by replying to an AppendEntries that was sent after the round
  * began. The round is complete when a majority, including the leader, has confirmed it. Reads that arrive during a
- * round wait for the next one, because replies to earlier requests do not prove that this server was still the leader
- * when these reads arrived.
+ * round wait for the next one.
  */
 final class PendingReads {
     // region 2D
@@ -66,6 +65,7 @@ final class PendingReads {
      */
     void confirm(Address peer, long requestRound) {
         // region 2D |
+        // a reply to an earlier request does not prove that this server still led when later reads arrived
         confirmedRounds.merge(peer, requestRound, Math::max);
         completeRoundIfConfirmed();
         // endregion

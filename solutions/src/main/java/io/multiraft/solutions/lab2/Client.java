@@ -23,8 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * A client of the key-value store. It sends one command at a time, because the servers record only the last command of
- * each client. All attempts of a command use the same sequence number, because a failed attempt may still have been
- * executed.
+ * each client. All attempts of a command use the same sequence number.
  */
 final class Client implements KvClient {
     private final List<Address> servers;
@@ -86,6 +85,7 @@ final class Client implements KvClient {
     @Override
     public void execute(KvCommand command, Consumer<KvResult> onResult) {
         // region 2B | throw new TodoException("2B", "send the command, and retry it until there is a result");
+        // all attempts will share one sequence number, because a failed attempt may still have been executed
         queue.add(new PendingCommand(command, onResult));
         startNext();
         // endregion

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 /**
  * One server of a group that replicates an application. It proposes commands to Raft, executes them once they are
  * committed, and completes the requests that wait for them. A command takes effect when it is applied, not when it is
- * received: only then are all earlier commands known, and every server reaches the same result.
+ * received.
  *
  * @param <C> a command of the application
  */
@@ -202,6 +202,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     @Override
     public void apply(long index, ByteString entry) {
         // region 2A | throw new TodoException("2A", "execute the committed command and complete its pending request");
+        // only now are all earlier commands known, so that every server reaches the same result
         Outcome outcome = entry.isEmpty() ? NO_OP_OUTCOME : execute(decode(entry));
         state.markApplied(index, entry.size());
         compactIfNeeded(entry.size()); // 2C

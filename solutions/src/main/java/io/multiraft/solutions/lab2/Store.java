@@ -16,8 +16,7 @@ import java.util.Optional;
 
 /**
  * The key-value store. It keeps all data in the {@link State} that is passed to it and is deterministic, so that all
- * servers return the same replies. Every reply of {@link #execute} is recorded in the client's session, even an error:
- * a command that has failed must not succeed when a delayed duplicate arrives.
+ * servers return the same replies. Every reply of {@link #execute} is recorded in the client's session, even an error.
  */
 final class Store implements Application<KvCommand> {
     private static final KvReply OK = KvReply.getDefaultInstance();
@@ -45,6 +44,7 @@ final class Store implements Application<KvCommand> {
     @Override
     public ExecutionResult execute(KvCommand command, State state) {
         // region 2A | throw new TodoException("2A", "execute a Get, Put, Append or Delete and return the reply");
+        // errors are recorded, too: a failed command must not succeed when a delayed duplicate arrives
         KvReply reply = checkKeySize(command).orElseGet(() -> executeOperation(command, state));
         return ExecutionResult.recorded(reply.toByteString());
         // endregion

@@ -16,7 +16,7 @@ import io.multiraft.shard.record.GroupCommand;
 
 /**
  * The application that a group replicates. The log contains the commands of clients and all changes of the group's
- * buckets. So all servers agree whether a client's command comes before or after the loss of its bucket.
+ * buckets.
  */
 final class ShardApplication implements Application<GroupCommand> {
     private static final ByteString WRONG_GROUP =
@@ -38,6 +38,7 @@ final class ShardApplication implements Application<GroupCommand> {
     @Override
     public ExecutionResult execute(GroupCommand command, State state) {
         // region 4A | throw new TodoException("4A", "execute a command from the group's log");
+        // the log decides for all servers whether a client's command comes before the loss of its bucket
         switch (command.getCommandCase()) {
             case CLIENT -> {
                 return executeInBucket(command.getClient(), state);
