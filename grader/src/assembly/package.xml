@@ -45,7 +45,7 @@
         <include>.vscode/launch.json</include>
         <include>.vscode/tasks.json</include>
         <include>docs/**</include>
-        <include>lab?-*/README.md</include>
+        <include>lab?-*/README*.md</include>
         <include>lab?-*/pom.xml</include>
         <include>lab?-*/skeleton.sha256</include>
         <include>lab?-*/src/main/**</include>

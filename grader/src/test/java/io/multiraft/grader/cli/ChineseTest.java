@@ -68,10 +68,10 @@ class ChineseTest {
     void aChineseSkeletonGetsAChineseReportAndTheJsonOfTheEnglishOne() {
         write(Skeleton.of(SampleFiles.HOME, "lab1"), Language.ENGLISH);
         LabCommand english = grade("en");
-        write(Skeleton.of(SampleFiles.HOME, "lab1"), Language.CHINESE);
+        LabCommand.run("skeleton", folder.toString(), "--lang=zh");
         LabCommand chinese = grade("zh");
 
-        assertThat(folder.resolve(RAFT_NODE)).content().contains("\"在新任期发起选举\"", "// TODO 1C 服务器启动时");
+        assertThat(folder.resolve(RAFT_NODE)).content().contains("\"在新任期发起选举\"", "/** 服务器启动时", "// TODO 1C 服务器启动时");
         assertThat(chinese.out()).contains("未开始", "返回超过半数所需的节点数");
         assertChineseWithTheSameJson(chinese, english);
     }
