@@ -58,12 +58,12 @@ export function disabledIf(isDisabled) {
   return isDisabled ? { disabled: '' } : {};
 }
 
-/** @param {State} state */
-function stateLines(state) {
+/** @param {SimNode} node */
+function stateLines({ name, state }) {
   if (!state.role) return [];
   const entries = lastEntries(state.log ?? '', MAX_LOG_CELLS).slice(-MAX_LOG_CELLS);
   const cells = entries.map(({ index, term }) => logCell(index, term, index <= (state.commitIndex ?? 0) ? ['committed'] : []));
-  const vote = state.votedFor && state.configuration === undefined ? say('vote', { name: state.votedFor }) : '';
+  const vote = state.votedFor && name.startsWith('n') ? say('vote', { name: state.votedFor }) : '';
   return [
     html('p', {}, html('b', {}, say('term', { term: state.currentTerm ?? 0 })), ' ', html('span', { class: 'faint' }, vote)),
     html('p', { title: state.log }, say('log'), entries[0]?.index > 1 ? ' … ' : ' ', cells.length ? cells : state.log || say('empty')),
@@ -93,6 +93,10 @@ function card(node, defaults) {
   const isRaft = node.up && node.server;
   const role = isRaft ? (node.state.role ?? '') : node.up ? 'client' : 'down';
   const power = node.up ? 'crash' : 'restart';
+  // by name, so that a button stays in its place
+  const timers = [...node.timers]
+    .sort((one, other) => one.name.localeCompare(other.name))
+    .map(({ name, millis }) => lineButton(name, `timeout ${node.name} ${name}`, { class: 'timer', title: say('fire', { millis }) }));
   return html(
     'section',
     { class: `node ${role}`, 'aria-label': node.name },
@@ -102,15 +106,11 @@ function card(node, defaults) {
       html('label', {}, html('input', { type: 'checkbox', value: node.name }), node.name),
       html('span', { class: 'last' }, isRaft ? roleName(role) : say(role)),
     ),
-    html('div', {}, stateLines(node.state), node.history.map((line) => html('p', { class: 'history' }, line))),
+    html('div', {}, stateLines(node), node.history.map((line) => html('p', { class: 'history' }, line))),
     html('p', { class: 'warning history' }, node.unreachable.length ? say('cut-off', { names: node.unreachable.join(' ') }) : ''),
-    html(
-      'div',
-      { class: 'row actions' },
-      node.timers.map(({ name, millis }) => lineButton(`⏰ ${name}`, `timeout ${node.name} ${name}`, { title: say('fire', { millis }) })),
-      node.server ? lineButton(say(power), `${power} ${node.name}`) : undefined,
-    ),
-    node.commands.length ? commandForm(node, defaults) : undefined,
+    html('div', { class: 'row actions' }, timers.length ? html('span', { class: 'faint history' }, say('timers')) : undefined, timers),
+    html('div', {}, node.commands.length ? commandForm(node, defaults) : undefined),
+    node.server ? lineButton(say(power), `${power} ${node.name}`) : undefined,
   );
 }
 
@@ -151,7 +151,8 @@ export function drawSystem(view, ticked) {
   const { nodes, messages, moreMessages } = view.position;
   const defaults = { key: 'k', value: newValue(view), bucket: '1', group: '1' };
   redraw('nodes', ...nodes.map((node) => card(node, defaults)));
-  redraw('legend', [say('log-legend'), ...view.keys.map((key, bucket) => say('key-in-bucket', { key, bucket }))].join(' '));
+  const keys = view.keys.map((key, bucket) => say('key-in-bucket', { key, bucket }));
+  redraw('legend', [say(view.system === 'sharded' ? 'sharded-legend' : 'log-legend'), ...keys].join(' '));
   const names = ticked.join(' ');
   const [label, settle] = ticked.length > 1 ? [say('settle-among', { names }), `settle ${names}`] : [say('settle'), 'settle'];
   redraw(

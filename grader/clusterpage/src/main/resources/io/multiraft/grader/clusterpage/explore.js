@@ -111,12 +111,12 @@ document.addEventListener('change', ({ target }) => {
 document.addEventListener('keydown', (event) => {
   const target = /** @type {HTMLElement} */ (event.target);
   if (event.key === 'Escape') target.blur();
-  if (event.ctrlKey || event.metaKey || event.altKey || target.matches('select, input:not([type=checkbox])')) return;
-  if (event.key === '/') {
-    event.preventDefault();
-    part('line').focus();
-  }
-  [...document.querySelectorAll('button')].find((button) => button.getAttribute('aria-keyshortcuts') === event.key)?.click();
+  if (event.ctrlKey || event.metaKey || event.altKey || target.matches('input:not([type=checkbox])')) return;
+  const button = [...document.querySelectorAll('button')].find((each) => each.getAttribute('aria-keyshortcuts') === event.key);
+  if (button) button.click();
+  else if (event.key === '/') part('line').focus();
+  else return;
+  event.preventDefault();
 });
 
 // The user may come back from the editor, with other code.

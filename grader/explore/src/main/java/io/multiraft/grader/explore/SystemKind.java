@@ -50,7 +50,8 @@ public enum SystemKind {
     /** A short key in each bucket; none unless the system is sharded. */
     public List<String> keyOfEachBucket() {
         return IntStream.range(0, this == SHARDED ? Nodes.BUCKETS : 0)
-                .mapToObj(bucket -> IntStream.rangeClosed('k', 'z')
+                .mapToObj(bucket -> "kmxyz"
+                        .chars()
                         .mapToObj(Character::toString)
                         .filter(key -> Key2BucketID.of(ByteString.copyFromUtf8(key), Nodes.BUCKETS) == bucket)
                         .findFirst()
