@@ -32,8 +32,8 @@ final class CourseCommand extends CommandOutput {
                         : problems.size() + (problems.size() == 1 ? " problem" : " problems")
                                 + ": do not publish this repository");
         check.publishedReferencesIn(folder)
-                .forEach(jar ->
-                        printLine("note: " + jar + " is finished code; publish it only after the deadline of its lab"));
+                .forEach(jar -> printLine("note: " + jar
+                        + " is finished code, also in its puzzles; publish it only after the deadline of its lab"));
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

@@ -5,16 +5,19 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -51,13 +54,7 @@ final class ExploreCommand extends SteppingCommand {
         } else if (servers != null || snapshots) {
             throw new IllegalArgumentException(Text.format("explore.only-for-new-system"));
         } else if (start.equals(LAST_FAILURE)) {
-            LastFailure failure = new ProgressFile(LabHome.path())
-                    .lastFailure()
-                    .filter(last -> last.schedule() != null)
-                    .orElseThrow(() -> new IllegalArgumentException(Text.format("explore.no-randomized-failure")));
-            return fork(
-                    LabHome.path().resolve(failure.schedule()),
-                    layers.isSpecified() ? layers.choice() : failure.implementation());
+            return forkLastFailure();
         }
         Path file = Path.of(start);
         if (!Files.exists(file)) {
@@ -82,6 +79,23 @@ final class ExploreCommand extends SteppingCommand {
             throw new IllegalArgumentException(Text.format("explore.only-for-failure"));
         }
         return serve(run, RunSession.chooseCode(layers, run.run(), this::printNotice), RunSession::view);
+    }
+
+    /** A report usually begins with a test that is not randomized, so the newest schedule stands in for that. */
+    private int forkLastFailure() throws InterruptedException {
+        Optional<LastFailure> failure = new ProgressFile(LabHome.path()).lastFailure();
+        Path schedule = failure.map(LastFailure::schedule)
+                .map(LabHome.path()::resolve)
+                .or(() -> FileAccess.filesIn(new FailurePages(LabHome.path()).folder()).stream()
+                        .filter(file -> file.toString().endsWith(".schedule.json"))
+                        .max(Comparator.comparingLong(file -> file.toFile().lastModified())))
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("explore.no-randomized-failure")));
+        printLine(FileAccess.relativePath(LabHome.path(), schedule));
+        return fork(
+                schedule,
+                failure.filter(any -> !layers.isSpecified())
+                        .map(LastFailure::implementation)
+                        .orElseGet(layers::choice));
     }
 
     private int fork(Path schedule, ImplementationChoice choice) throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.docs.DocumentLinks;
 import io.multiraft.grader.docs.TryIt;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
@@ -69,6 +70,9 @@ class CourseTest {
         assertThat(check().out()).startsWith("no problems");
         assertThat(labs().resolve("solutions")).doesNotExist();
         assertThat(labs().resolve("grader/src")).doesNotExist();
+        assertThat(FileAccess.filesIn(labs().resolve("grader/puzzles")))
+                .isNotEmpty()
+                .allMatch(file -> file.toString().endsWith(".toml"));
     }
 
     @Test

@@ -29,13 +29,18 @@ final class ClientHistory {
     private static final long MAX_SEARCH_STEPS = 1_000_000;
 
     private final Findings findings;
+    private final boolean seesAllVersions;
     private final KvHistoryChecker store = new KvHistoryChecker();
     private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS);
     private final List<KvCommand> commands = new ArrayList<>();
     /** The changes of the configuration that were sent and not refused. Each may create one version. */
     private long changes;
 
-    ClientHistory(Findings findings) {
+    private int pendingConfigCommands;
+
+    /** {@code seesAllVersions} says whether an oracle passes each configuration of the servers to {@link #configs}. */
+    ClientHistory(Findings findings, boolean seesAllVersions) {
+        this.seesAllVersions = seesAllVersions;
         this.findings = findings;
     }
 
@@ -104,9 +109,13 @@ final class ClientHistory {
     /** Records a call. Returns what records its result. */
     Consumer<Object> recordCall(ConfigCommand command) {
         ConfigHistoryChecker.Operation operation = configs.recordCall(command);
+        pendingConfigCommands++;
         changes += command.hasQuery() ? 0 : 1;
         return result -> {
             findings.passes(() -> operation.recordReturn((ConfigResult) result));
+            if (--pendingConfigCommands == 0 && seesAllVersions) {
+                findings.passes(configs::checkHistory);
+            }
             changes -= result instanceof ConfigResult.Refused && !command.hasQuery() ? 1 : 0;
             if (configs.latestKnownVersion() > changes) {
                 findings.add(

@@ -2,11 +2,14 @@
 package io.multiraft.grader.explore;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.ResultText;
@@ -36,6 +39,7 @@ final class Commands {
     private final Journal journal;
     private final Optional<ClientHistory> history;
     private final Set<List<String>> written = new HashSet<>();
+    private final Multiset<ByteString> accepted = HashMultiset.create();
     private final ListMultimap<SimNode, String> sent = ArrayListMultimap.create();
 
     /** Without a {@code history}, results are not judged: a randomized run has had commands that it would not know. */
@@ -63,7 +67,7 @@ final class Commands {
             throw new MisfitException(Text.of("explore.client-busy", node));
         }
         switch (line.verb()) {
-            case PROPOSE -> submit(node, RaftHarness.PROPOSE, ByteString.copyFromUtf8(words.get(0)));
+            case PROPOSE -> propose(node, ByteString.copyFromUtf8(words.get(0)));
             case GET, PUT, APPEND, DELETE -> {
                 KvCommand command = storeCommand(line, words);
                 nodes.track(command);
@@ -73,14 +77,34 @@ final class Commands {
                         words,
                         history.map(known -> known.recordCall(
                                 Integer.parseInt(node.toString().substring(1)), command, simulation::nowMicros)));
-                submit(node, ClientNode.EXECUTE, command.toByteString());
+                submit(node, command.toByteString());
             }
             default -> {
                 ConfigCommand command =
                         configCommand(line, words.stream().map(Long::valueOf).toList());
                 await(node, line.verb(), words, history.map(known -> known.recordCall(command)));
-                submit(node, ClientNode.EXECUTE, command.toByteString());
+                submit(node, command.toByteString());
             }
+        }
+    }
+
+    private void propose(SimNode server, ByteString command) {
+        nodes.proposals().ifPresent(checker -> checker.recordProposed(command));
+        Consumer<RaftHarness.ProposedEntry> onAccepted = entry -> {
+            accepted.add(command);
+            nodes.proposals().ifPresent(checker -> checker.recordAccepted(command, entry.index()));
+        };
+        control.perform(() -> simulation.submit(
+                server.address(),
+                RaftHarness.PROPOSE,
+                command,
+                result -> RaftHarness.decodeProposedEntry(result).ifPresent(onAccepted)));
+    }
+
+    /** Checks that Raft applies each command where it has accepted it, as long as all commands are different. */
+    void checkProposals() {
+        if (accepted.size() == accepted.elementSet().size()) {
+            nodes.proposals().ifPresent(ProposalChecker::checkAppliedCommands);
         }
     }
 
@@ -123,8 +147,8 @@ final class Commands {
         });
     }
 
-    private void submit(SimNode node, String task, ByteString command) {
-        control.perform(() -> simulation.submit(node.address(), task, command, result -> {}));
+    private void submit(SimNode node, ByteString command) {
+        control.perform(() -> simulation.submit(node.address(), ClientNode.EXECUTE, command, result -> {}));
     }
 
     /** The last commands of a client, with their results. */

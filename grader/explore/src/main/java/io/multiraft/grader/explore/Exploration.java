@@ -52,7 +52,7 @@ final class Exploration {
     }
 
     private void boot() {
-        ClientHistory history = new ClientHistory(findings);
+        ClientHistory history = new ClientHistory(findings, start.setup().system() == SystemKind.CONFIG);
         journal.follow(simulation);
         takeControl(Optional.of(history));
         // in a puzzle, the check of durability would give the answer away
@@ -111,6 +111,7 @@ final class Exploration {
                 throw new InvalidRunException(line.number(), Text.of("explore.too-many-events", MAX_EVENTS));
             }
             dispatch(line);
+            findings.passes(commands::checkProposals);
         });
         if (end == null || end.cause() == Cause.FAILURE || end.cause() == Cause.HARM) {
             steps.add(new Position.Step(journal.takeEffects(), false));

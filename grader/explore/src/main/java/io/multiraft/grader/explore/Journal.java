@@ -2,6 +2,7 @@
 package io.multiraft.grader.explore;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.CommandText;
@@ -20,14 +21,18 @@ import io.multiraft.grader.timeline.LiveState;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import io.multiraft.shard.rpc.BucketState;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Follows a run, and says what the nodes do. */
 final class Journal implements RunRecorder {
@@ -81,7 +86,11 @@ final class Journal implements RunRecorder {
 
     @Override
     public void afterHandler(SimNode node, List<NodeEffect> nodeEffects) {
-        List<String> changes = state.update(node, cause, nodeEffects, simulation.nowMicros());
+        List<BucketState> buckets = state.bucketsOf(node);
+        List<Object> changes = new ArrayList<>(state.update(node, cause, nodeEffects, simulation.nowMicros()));
+        if (!buckets.equals(state.bucketsOf(node))) {
+            changes.addAll(Sets.difference(statusOf(state.bucketsOf(node)), statusOf(buckets)));
+        }
         if (!changes.isEmpty()) {
             noteChange(node, Text.join("text.join.semicolon", changes).shown());
         }
@@ -95,6 +104,12 @@ final class Journal implements RunRecorder {
                         .ifPresent(listener -> listener.accept(returned.result()));
             }
         }
+    }
+
+    private static Set<Text> statusOf(List<BucketState> buckets) {
+        return buckets.stream()
+                .map(bucket -> Text.of("explore.bucket-changes", bucket.getBucket(), bucket.getStatus()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** Passes the next result of {@code client} to {@code listener}. */

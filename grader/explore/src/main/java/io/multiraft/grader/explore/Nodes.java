@@ -8,6 +8,7 @@ import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
 import io.multiraft.grader.check.kv.StateOracle;
+import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.harness.KvHarness;
@@ -55,6 +56,7 @@ final class Nodes {
     private final Implementations code;
     private final List<Address> clients = new ArrayList<>();
     private Optional<SimulatedShardSystem> shards = Optional.empty();
+    private Optional<ProposalChecker> proposals = Optional.empty();
 
     Nodes(Simulation simulation, SystemKind kind, Implementations code) {
         this.simulation = simulation;
@@ -79,9 +81,10 @@ final class Nodes {
             system.bootGroups();
             shards = Optional.of(system);
         } else {
-            List<Address> servers = ReplicaGroup.createObserved(
-                            simulation, setup.servers(), checksDurability && raftSavesAnything())
-                    .servers();
+            ReplicaGroup group =
+                    ReplicaGroup.createObserved(simulation, setup.servers(), checksDurability && raftSavesAnything());
+            List<Address> servers = group.servers();
+            proposals = kind == SystemKind.RAFT ? Optional.of(new ProposalChecker(group.monitor())) : Optional.empty();
             simulation.addObserver(new StateOracle());
             simulation.addObserver(new VersionOracle(configs, simulation::eventCount));
             NodeRuntime.NodeFactory factory = switch (kind) {
@@ -151,6 +154,11 @@ final class Nodes {
                 .map(SimNode::address)
                 .filter(node -> groupOf(node).equals(group))
                 .toList();
+    }
+
+    /** Empty unless this is a new Raft group. */
+    Optional<ProposalChecker> proposals() {
+        return proposals;
     }
 
     SystemKind kind() {

@@ -109,14 +109,14 @@ public final class RunFile {
         return Optional.ofNullable(header.get(verb));
     }
 
-    public boolean hasHeader() {
-        return !header.isEmpty();
-    }
-
-    /** This run with another {@link #firstEvent}. */
-    public RunFile movedTo(long event) {
+    /** The actions and comments of this run, with the header of {@code start}, which has only one line. */
+    public RunFile startingLike(RunFile start) {
         List<String> changed = new ArrayList<>(lines);
-        changed.set(header.get(Verb.FROM).number() - 1, "from " + event);
+        header.values().forEach(line -> changed.set(line.number() - 1, ""));
+        if (header.isEmpty()) {
+            changed.add(0, "");
+        }
+        changed.set(header.values().stream().mapToInt(Line::number).min().orElse(1) - 1, start.lines.get(0));
         return new RunFile(String.join("\n", changed));
     }
 

@@ -148,15 +148,17 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
             return result(
                     puzzle,
                     answer.counts() ? Status.PASSED : Status.FAILED,
-                    Text.of("explore.in-file", puzzle.answerPath(), answer.verdict()),
+                    Text.of("explore.at", puzzle.answerPath(), answer.verdict()),
                     Optional.of(answer.faulty()));
         } catch (InvalidRunException e) {
             return result(
-                    puzzle, Status.FAILED, Text.of("explore.in-file", puzzle.answerPath(), e.text()), Optional.empty());
+                    puzzle, Status.FAILED, Text.of("explore.at", puzzle.answerPath(), e.text()), Optional.empty());
         }
     }
 
     private static GradeReport.Test result(Puzzle puzzle, Status status, Text reason, Optional<Position> run) {
+        // like every task in a report, it begins with its step
+        Text message = status == Status.NOT_STARTED ? Text.of("explore.at", stepOf(labOf(puzzle)), reason) : reason;
         return new GradeReport.Test(
                 TEST_PREFIX + puzzle.name(),
                 puzzle.name(),
@@ -169,7 +171,7 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
                 0,
                 Map.of(),
                 run.map(Position::traceHash).orElse(HexFormat.of().toHexDigits(0L)),
-                status == Status.PASSED ? null : GradeReport.Failure.of(reason),
+                status == Status.PASSED ? null : GradeReport.Failure.of(message),
                 stepOf(labOf(puzzle)),
                 TestKind.SCENARIO);
     }

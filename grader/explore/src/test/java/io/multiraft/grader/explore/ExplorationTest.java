@@ -158,7 +158,7 @@ class ExplorationTest {
         String key = pick(random, List.of("k", "k", "m", "a"));
         return verb + " " + node.name() + " "
                 + switch (verb) {
-                    case "propose" -> value;
+                    case "propose" -> random.chancePermille(100) ? key : value;
                     case "put", "append" -> key + value;
                     case "get", "delete" -> key;
                     case "move" -> random.nextInt(3) + " " + random.nextInt(1, 3);

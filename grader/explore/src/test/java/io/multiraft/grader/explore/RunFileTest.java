@@ -51,6 +51,12 @@ class RunFileTest {
         assertThatThrownBy(() -> new RunFile("#".repeat(100_001))).hasMessageContaining("100000 characters");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"heal", "puzzle other\nheal", "system kv\nheal"})
+    void aRunCanGetAnotherStart(String text) {
+        assertThat(new RunFile(text).startingLike(RunFile.ofPuzzle("a")).text()).isEqualTo("puzzle a\nheal\n");
+    }
+
     @Test
     void anEditKeepsTheComments() {
         assertThat(new RunFile("# mine\nheal # first\ncrash n1\n")

@@ -66,10 +66,12 @@ public final class LabStore {
                 .orElseGet(TreeMap::new);
     }
 
-    /** The code in a repository, without what editors and compilers leave there. */
+    /** The code and the answers to puzzles in a repository, without what editors and compilers leave there. */
     static SortedMap<String, byte[]> codeIn(Path repository) {
         SortedMap<String, byte[]> files = FileAccess.readAll(repository);
-        files.keySet().removeIf(path -> !path.matches("(?s)[^/]+/src/main/java/.*/[^./][^/]*\\.(java|proto)"));
+        files.keySet()
+                .removeIf(path -> !path.matches(
+                        "(?s)[^/]+/src/main/java/.*/[^./][^/]*\\.(java|proto)|lab[^/]+/puzzles/[a-z0-9-]+\\.run"));
         return files;
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The pages that show failed runs and the files that belong to them, in the repository {@code home}. */
 public record FailurePages(Path home) {
-    Path folder() {
+    public Path folder() {
         return home.resolve(".lab/failures");
     }
 

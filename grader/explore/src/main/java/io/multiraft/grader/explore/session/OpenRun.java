@@ -38,16 +38,15 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
             RunFile run = RunFile.read(file);
             return new OpenRun(file, run, run.firstEvent().map(event -> StoredSchedule.read(scheduleBeside(file))));
         } catch (InvalidRunException e) {
-            throw new IllegalArgumentException(Text.format("explore.in-file", file, e.text()), e);
+            throw new IllegalArgumentException(Text.format("explore.at", file, e.text()), e);
         }
     }
 
     /** The saved answer to {@code puzzle} in the repository {@code home}, or a new one. */
     public static OpenRun answerTo(Puzzle puzzle, Path home) {
         Path file = home.resolve(puzzle.answerPath());
-        RunFile run = Files.exists(file) ? read(file).run : RunFile.ofPuzzle(puzzle.name());
-        return new OpenRun(
-                file, run.hasHeader() ? run : RunFile.ofPuzzle(puzzle.name()).with(run.text()), Optional.empty());
+        RunFile empty = RunFile.ofPuzzle(puzzle.name());
+        return new OpenRun(file, Files.exists(file) ? read(file).run.startingLike(empty) : empty, Optional.empty());
     }
 
     private static Path scheduleBeside(Path file) {

@@ -221,7 +221,7 @@ public final class RunSession {
     /** Continues the randomized run after another event. All actions are undone. */
     public RunView forkAt(long event) {
         if (open.schedule().isPresent()) {
-            replace(open.with(open.run().movedTo(event)));
+            replace(open.with(open.run().startingLike(RunFile.fromEvent(event))));
             count = 0;
         }
         return view();
