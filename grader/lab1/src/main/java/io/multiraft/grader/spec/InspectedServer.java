@@ -20,6 +20,7 @@ import io.multiraft.raft.Role;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.storage.Durability;
+import io.multiraft.storage.Keys;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.WriteBatch;
 import java.util.ArrayDeque;
@@ -43,6 +44,9 @@ final class InspectedServer implements Node {
 
     /** Task that compacts the log up to the last applied entry. */
     static final String COMPACT = "compact";
+
+    /** Task that compacts the log up to the index in its argument. */
+    static final String COMPACT_UP_TO = "compactUpTo";
 
     /** Task that requests a read index for the oldest read that {@link #addRead} has queued. */
     static final String READ = "read";
@@ -102,6 +106,12 @@ final class InspectedServer implements Node {
         });
         services.handleTask(COMPACT, (ignored, reply) -> {
             compact();
+            reply.send(ByteString.EMPTY);
+        });
+        services.handleTask(COMPACT_UP_TO, (argument, reply) -> {
+            long index = Keys.toLong(argument, 0);
+            mayBeCompactedUpTo = Math.max(mayBeCompactedUpTo, index);
+            raft.compact(index);
             reply.send(ByteString.EMPTY);
         });
         services.handleTask(READ, (ignored, reply) -> {

@@ -269,7 +269,7 @@ final class MembershipRules implements Observer {
     }
 
     /**
-     * Checks what a leader must have achieved after a wait in which nothing else happened.
+     * Checks what a leader must have achieved after a wait in which the members have not changed.
      *
      * @param confirmedBefore what the followers had confirmed when the wait began
      * @param replies whether a follower answers all requests

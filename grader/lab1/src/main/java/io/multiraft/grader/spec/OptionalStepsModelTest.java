@@ -38,6 +38,9 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     /** Enough for a request and its reply, and for a sync of the disk. */
     static final long MOMENT = 6_000;
 
+    /** {@code TRAFFIC_PAUSE + MOMENT < heartbeat interval}, so that a timer which traffic restarts never fires. */
+    private static final long TRAFFIC_PAUSE = 34_000;
+
     private final Script script;
     private final String step;
     private final Simulation simulation;
@@ -99,19 +102,30 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         attach();
         harness.requireWritten(step, SELF);
         record(Text.of("raft-optional.group-begins", Text.list(script.voters)));
-        for (ScriptStep next : steps) {
-            execute(next);
-            run(MOMENT);
-            preVote.checkTerm(transfer::hasRequested);
-            if (hasChanges()) {
-                membership.checkMembers(next instanceof ScriptStep.Restart);
-            }
+        steps.forEach(this::executeAndCheck);
+    }
+
+    private void executeAndCheck(ScriptStep next) {
+        execute(next);
+        run(MOMENT);
+        preVote.checkTerm(transfer::hasRequested);
+        if (hasChanges()) {
+            membership.checkMembers(next instanceof ScriptStep.Restart);
         }
     }
 
     private void execute(ScriptStep next) {
         if (next instanceof ScriptStep.Wait wait) {
-            waitFor(wait.heartbeats() * n1.heartbeat);
+            long micros = wait.heartbeats() * n1.heartbeat;
+            checkProgress(micros, () -> recordWait(micros / 1_000, () -> run(micros)));
+        } else if (next instanceof ScriptStep.Repeat repeat) {
+            repeat(repeat.traffic(), repeat.heartbeats() * n1.heartbeat);
+        } else if (next instanceof ScriptStep.StaleHeartbeat) {
+            requests.staleHeartbeat();
+        } else if (next instanceof ScriptStep.StaleReplies) {
+            replies.replyToEarlierTerm();
+        } else if (next instanceof ScriptStep.LateTimeoutNowReply late) {
+            replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
         } else if (next instanceof ScriptStep.Lead lead) {
             requests.lead(lead);
         } else if (next instanceof ScriptStep.Ask ask) {
@@ -186,14 +200,30 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
         });
     }
 
-    private void waitFor(long micros) {
+    private void repeat(ScriptStep traffic, long micros) {
+        long end = n1.now() + micros;
+        checkProgress(
+                micros,
+                () -> Cases.repeat(
+                        this,
+                        () -> executeAndCheck(traffic),
+                        (TRAFFIC_PAUSE + MOMENT) / 1_000,
+                        () -> run(TRAFFIC_PAUSE),
+                        rounds -> n1.now() < end));
+    }
+
+    /** Checks what n1 achieves during {@code wait}, which takes at least {@code micros}. */
+    private void checkProgress(long micros, Runnable wait) {
         Map<Address, Long> confirmed = Map.copyOf(n1.confirmed);
         long lastIndex = n1.log.size();
-        recordWait(micros / 1_000, () -> run(micros));
+        wait.run();
+        if (n1.members().index() > lastIndex) {
+            return; // the new members have had less time
+        }
         if (hasChanges()) {
             membership.checkAfterWait(micros, confirmed, lastIndex, peers::replies);
-            reads.checkAfterWait(micros, peers::replies);
         }
+        reads.checkAfterWait(micros, peers::replies);
     }
 
     // ---- rules that concern several steps ---------------------------------------------------------------------------

@@ -20,12 +20,14 @@ import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Role;
+import io.multiraft.storage.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A run of a model-based test of Raft: scripted peers test the server {@code n1} with a random sequence of requests,
@@ -116,6 +118,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 plainer -> new RaftModelTest(profile, factory, seed, plainer));
     }
 
+    /** The {@link Cases} that belong to the run with this seed. */
+    public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
+        return RaftCases.ofRun(profile, seed)
+                .map(steps -> new RandomSteps<>(
+                        steps, () -> new RaftModelTest(profile, factory, seed, RaftCases.situation(profile, seed))));
+    }
+
     @Override
     protected Folding folding() {
         return Folding.NONE
@@ -157,7 +166,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     // ==== Steps ======================================================================================================
 
-    private void execute(RaftStep step) {
+    void execute(RaftStep step) {
         boolean wasCandidate = n1.role() == Role.CANDIDATE;
         if (step instanceof RaftStep.Wait wait) {
             waitFor(wait);
@@ -175,6 +184,10 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             restart(restart.keepsRelaxedWrites());
         } else if (step instanceof RaftStep.Compact) {
             compact();
+        } else if (step instanceof RaftStep.CompactEarlier earlier) {
+            compactUpTo(Math.max(0, server.appliedCommands().size() - earlier.back()));
+        } else if (step instanceof RaftStep.FinishWork work) {
+            new RaftProgressCheck(this, n1, readJudge, peers, followers).execute(work);
         } else if (step instanceof RaftStep.Read read) {
             read(read.hasFollowUp());
         } else if (!peers.isEmpty()) {
@@ -320,6 +333,12 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private void compact() {
         record(Text.of("raft-spec.compacts", server.appliedCommands().size()));
         submit(InspectedServer.COMPACT, ByteString.EMPTY);
+        run(MILLI);
+    }
+
+    private void compactUpTo(long index) {
+        record(Text.of("raft-spec.compacts", index));
+        submit(InspectedServer.COMPACT_UP_TO, Keys.ofLong(index));
         run(MILLI);
     }
 

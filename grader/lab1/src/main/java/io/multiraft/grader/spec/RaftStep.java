@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import java.util.List;
+
 /** A step of a {@link RaftModelTest}. "The server" is the server under test, and its peers are scripted. */
 sealed interface RaftStep {
     /** A count without a limit. */
@@ -88,6 +90,17 @@ sealed interface RaftStep {
 
     /** The service asks the server to compact its log. */
     record Compact() implements RaftStep {}
+
+    /** The same for an index that is {@code back} entries before the last applied one, and may be compacted already. */
+    record CompactEarlier(int back) implements RaftStep {}
+
+    /**
+     * The unanswered requests of the leader are lost. It must finish its work although {@code traffic} never ends.
+     *
+     * @param hasBareMajority whether only as many peers reply as a majority needs, beginning with the first
+     */
+    record FinishWork(
+            List<RaftStep> traffic, @Plain("false") boolean hasBareMajority) implements RaftStep {}
 
     /** The service requests a read index, and perhaps another one in the callback. */
     record Read(@Plain("false") boolean hasFollowUp) implements RaftStep {}

@@ -83,7 +83,7 @@ final class RaftStepGenerator {
             ChunkOffset.TOO_LOW);
 
     /** The peers elect a new leader, which sends the server a snapshot with two new entries in a single chunk. */
-    private static final RaftStep WHOLE_SNAPSHOT =
+    static final RaftStep WHOLE_SNAPSHOT =
             new InstallSnapshot(new Leader(true, Pick.FIRST, false), 2, 0, ChunkOffset.START, RaftStep.ALL);
 
     private final RaftTestProfile profile;

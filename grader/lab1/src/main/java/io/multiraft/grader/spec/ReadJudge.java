@@ -108,6 +108,10 @@ final class ReadJudge implements Observer {
         return highestResults.getOrDefault(n1.term(), 0L);
     }
 
+    List<Read> pendingReads() {
+        return List.copyOf(pending);
+    }
+
     boolean hasNoPendingReads() {
         return pending.isEmpty();
     }

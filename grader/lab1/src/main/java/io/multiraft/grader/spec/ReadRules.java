@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.spec.ScriptedServer.SELF;
+import static io.multiraft.grader.spec.ScriptedServer.SLACK;
 import static io.multiraft.grader.spec.ScriptedServer.require;
 
 import io.multiraft.grader.check.Property;
@@ -24,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Rule 4 of step 1G for the reads of step 2D: a majority of the latest voters is necessary, and enough. */
+/** The reads of step 2D in the optional steps: a majority of the latest voters is necessary, and enough. */
 final class ReadRules implements Observer {
     private final ScriptedServer n1;
 
@@ -36,7 +37,7 @@ final class ReadRules implements Observer {
     /** When each read that has no result yet was asked for. */
     private final NavigableSet<Long> pendingSince = new TreeSet<>();
 
-    /** Until n1 has returned a read index, step 2D may be unfinished. That must cost no points in step 1G. */
+    /** Until n1 has returned a read index, step 2D may be unfinished. That must cost no points here. */
     private boolean hasServedRead;
 
     ReadRules(ScriptedServer n1) {
@@ -89,14 +90,26 @@ final class ReadRules implements Observer {
         readChecks.clear();
     }
 
+    /** Whether a read that has arrived since {@code earliest} has had no result for {@code micros}. */
+    private boolean isPendingFor(long micros, long earliest) {
+        return pendingSince.tailSet(earliest).stream().anyMatch(askedAt -> askedAt <= n1.now() - micros);
+    }
+
     /** Checks that no read outlasts a long wait. {@code replies} says whether a follower has answered all requests. */
     void checkAfterWait(long micros, Predicate<Address> replies) {
+        require(
+                !hasServedRead
+                        || n1.isLeader()
+                        || n1.now() - n1.roleChangedAt <= SLACK
+                        || !isPendingFor(SLACK, n1.bootedAt),
+                Property.LIVENESS,
+                () -> Text.of("raft-optional.read-outlives-leader"));
         boolean isDue = hasServedRead
                 && n1.isLeader()
                 && micros > 2 * n1.maxTimeout
                 && n1.members().isMajority(ScriptedServer.selfAnd(replies));
         require(
-                !isDue || pendingSince.tailSet(n1.electedAt).isEmpty(),
+                !isDue || !isPendingFor(micros, n1.electedAt),
                 Property.LIVENESS,
                 () -> Text.of(
                         "raft-optional.read-waits",

@@ -13,6 +13,18 @@ sealed interface ScriptStep {
     /** Time passes. */
     record Wait(int heartbeats) implements ScriptStep {}
 
+    /** At least this much time passes, while {@code traffic} is repeated. */
+    record Repeat(ScriptStep traffic, int heartbeats) implements ScriptStep {}
+
+    /** A leader of an older term sends a heartbeat. */
+    record StaleHeartbeat() implements ScriptStep {}
+
+    /** Each peer confirms the oldest AppendEntries that it had not answered when n1 was elected again. */
+    record StaleReplies() implements ScriptStep {}
+
+    /** The reply to the first TimeoutNow that a peer has received arrives, if n1 has left that term. */
+    record LateTimeoutNowReply(int peer) implements ScriptStep {}
+
     /**
      * A peer is or becomes the leader, and sends n1 a request.
      *

@@ -15,9 +15,13 @@ import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteRequest;
+import io.multiraft.raft.rpc.TimeoutNowReply;
+import io.multiraft.raft.rpc.TimeoutNowRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +34,8 @@ final class ScriptedPeers {
         final ScriptedPeer endpoint;
         final Deque<Incoming<RequestVoteRequest>> voteRequests = new ArrayDeque<>();
         final Deque<Incoming<?>> unanswered = new ArrayDeque<>();
+        final Deque<Incoming<TimeoutNowRequest>> timeoutRequests = new ArrayDeque<>();
+        final Deque<Incoming<?>> beforeElection = new ArrayDeque<>();
         Script.Link link = Script.Link.SILENT;
 
         /** How many entries of n1's log the peer has. */
@@ -70,6 +76,7 @@ final class ScriptedPeers {
     void follow(Members members, long lastIndex) {
         peers.forEach((address, peer) -> {
             peer.link = Script.Link.NORMAL;
+            peer.beforeElection.addAll(peer.unanswered);
             peer.unanswered.clear();
             peer.lastIndex = members.voters().contains(address)
                     ? Math.max(0, lastIndex - address.text().charAt(1) % 2)
@@ -97,7 +104,35 @@ final class ScriptedPeers {
         return request.isPresent();
     }
 
-    /** Handles the requests that have arrived. TimeoutNow is always lost, so that a transfer never succeeds by itself. */
+    /** Lets each peer confirm its oldest AppendEntries of a term before {@code term}; returns those that had one. */
+    List<Address> replyToTermBefore(long term) {
+        List<Address> senders = new ArrayList<>();
+        peers.forEach((address, peer) -> {
+            Incoming<?> oldest = peer.beforeElection.poll();
+            if (oldest != null
+                    && oldest.request() instanceof AppendEntriesRequest request
+                    && request.getTerm() < term) {
+                peer.endpoint.reply(oldest, Replies.appendEntries(request.getTerm(), true));
+                senders.add(address);
+            }
+        });
+        return senders;
+    }
+
+    /** Lets a peer answer its first TimeoutNow if that is older than {@code term}; returns the request's term. */
+    Optional<Long> replyToTimeoutNow(Address address, long term) {
+        PeerState peer = peers.get(address);
+        Optional<Incoming<TimeoutNowRequest>> first = Optional.ofNullable(peer.timeoutRequests.poll())
+                .filter(incoming -> incoming.request().getTerm() < term);
+        first.ifPresent(incoming -> peer.endpoint.reply(
+                incoming,
+                TimeoutNowReply.newBuilder()
+                        .setTerm(incoming.request().getTerm() + 1)
+                        .build()));
+        return first.map(incoming -> incoming.request().getTerm());
+    }
+
+    /** Handles the requests that have arrived. TimeoutNow has no effect, so that a transfer never succeeds by itself. */
     void handleRequests() {
         for (PeerState peer : peers.values()) {
             if (peer.endpoint.pendingRequests().isEmpty()) {
@@ -105,7 +140,7 @@ final class ScriptedPeers {
             }
             takeAll(peer, RaftServiceGrpc.getPreVoteMethod(), peer.voteRequests::add);
             takeAll(peer, RaftServiceGrpc.getRequestVoteMethod(), peer.voteRequests::add);
-            takeAll(peer, RaftServiceGrpc.getTimeoutNowMethod(), lost -> {});
+            takeAll(peer, RaftServiceGrpc.getTimeoutNowMethod(), peer.timeoutRequests::add);
             takeAll(
                     peer,
                     RaftServiceGrpc.getAppendEntriesMethod(),

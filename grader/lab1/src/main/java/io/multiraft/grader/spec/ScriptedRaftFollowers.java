@@ -81,7 +81,8 @@ final class ScriptedRaftFollowers implements Observer {
     /** After a violation, makes the transcript say which replies the server has handled. */
     void correctTranscript() {
         repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
-        lastOmittedReply.ifPresent(reply -> test.sentences().add(positionOfOmittedReply, reply.get()));
+        lastOmittedReply.ifPresent(reply -> test.sentences()
+                .add(Math.min(positionOfOmittedReply, test.sentences().size()), reply.get()));
     }
 
     void reply(Reply step) {

@@ -103,6 +103,18 @@ final class ScriptedReplies {
         }
     }
 
+    void replyToEarlierTerm() {
+        List<Address> senders = peers.replyToTermBefore(n1.status().term());
+        if (!senders.isEmpty()) {
+            test.record(Text.of("raft-optional.stale-replies", Text.list(senders)));
+        }
+    }
+
+    void replyToTimeoutNow(Address target) {
+        peers.replyToTimeoutNow(target, n1.status().term())
+                .ifPresent(term -> test.record(Text.of("raft-optional.late-timeout-now-reply", target, term)));
+    }
+
     void connect(ScriptStep.Connect connect) {
         List<Address> servers =
                 connect.peers().stream().map(RaftHarness::address).toList();

@@ -48,6 +48,9 @@ final class ScriptedRequests {
 
     private boolean isAfterStaleTimeoutNow;
 
+    /** A heartbeat of the first scripted leader; null until there is one. */
+    private AppendEntriesRequest firstHeartbeat;
+
     ScriptedRequests(
             OptionalStepsModelTest test,
             Simulation simulation,
@@ -103,6 +106,12 @@ final class ScriptedRequests {
             leaderTerm = n1.status().term() + 1;
             leaderLastIndex =
                     (int) Math.min(n1.log.size(), Math.max(test.committedIndex(), n1.log.size() - lead.lacking()));
+        }
+        if (firstHeartbeat == null) {
+            firstHeartbeat = AppendEntriesRequest.newBuilder()
+                    .setTerm(leaderTerm)
+                    .setLeader(leader.text())
+                    .build();
         }
         int prevIndex = leaderLastIndex;
         Members before = n1.membersAt(prevIndex);
@@ -176,6 +185,18 @@ final class ScriptedRequests {
                         InstallSnapshotReply.parser(),
                         content)
                 .getDone();
+    }
+
+    /** The first scripted leader does not know that n1 is in a newer term. */
+    void staleHeartbeat() {
+        if (firstHeartbeat != null && firstHeartbeat.getTerm() < n1.status().term()) {
+            call(
+                    new Address(firstHeartbeat.getLeader()),
+                    RaftServiceGrpc.getAppendEntriesMethod(),
+                    firstHeartbeat,
+                    AppendEntriesReply.parser(),
+                    FieldText.of(firstHeartbeat));
+        }
     }
 
     void timeoutNow(boolean isStale) {

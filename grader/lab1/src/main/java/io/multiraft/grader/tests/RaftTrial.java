@@ -7,6 +7,7 @@ import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.spec.OptionalStepsCases;
 import io.multiraft.grader.spec.RaftModelTest;
 import io.multiraft.grader.spec.RaftTestProfile;
 import io.multiraft.grader.spec.RandomScripts;
@@ -73,6 +74,7 @@ public final class RaftTrial extends Trial {
     /** For steps 1E to 1G: like {@link #runRandomEvents}, with the specification of the test's step. */
     public void runRandomScript() {
         execute(RandomScripts.draw(step(), raft, seed()));
+        OptionalStepsCases.ofRun(step(), raft, seed()).forEach(this::execute);
     }
 
     /** For steps 1E to 1G: compares {@code n1} with the specification while scripted peers follow {@code script}. */
@@ -93,5 +95,6 @@ public final class RaftTrial extends Trial {
      */
     public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));
+        RaftModelTest.cases(profile, raft, seed()).forEach(this::execute);
     }
 }

@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A run of a model-based test: a random sequence of events between the client under test, {@code c1}, and scripted
@@ -59,6 +61,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     /** In runs with long waits, a command has time for many attempts. */
     private static final Duration LONG_DEADLINE = Duration.ofSeconds(40);
+
+    /** Shorter than the timeout of an attempt. */
+    private static final long TRAFFIC_PAUSE = 90 * MILLI;
 
     private final boolean endsWithSilence;
     private final KvClientOptions options;
@@ -119,6 +124,23 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                     simulation,
                     newCluster.apply(simulation, situation));
         });
+    }
+
+    /** The {@link Cases} for a client of lab 2 that belong to the run with this seed. */
+    public static Stream<RandomSteps<?>> cases(KvClientFactory factory, long seed) {
+        List<Address> servers =
+                IntStream.rangeClosed(1, 3).mapToObj(RaftHarness::address).toList();
+        return cases(ClientCases.OF_ONE_GROUP, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
+    }
+
+    static Stream<RandomSteps<?>> cases(
+            List<List<ClientStep>> all, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        return Cases.ofRun(all, ClientCases.RUNS, seed)
+                .map(steps -> new RandomSteps<>(steps, () -> {
+                    Simulation simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
+                    return new ClientModelTest(
+                            /* endsWithSilence= */ false, USUAL_OPTIONS, simulation, newCluster.apply(simulation));
+                }));
     }
 
     @Override
@@ -220,6 +242,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             reply(reply);
         } else if (step instanceof ClientStep.ManyCommands many) {
             submitMany(many.count());
+        } else if (step instanceof ClientStep.Traffic steady) {
+            repeatUntilResult(steady.traffic());
         } else if (step instanceof ClientStep.Restart) {
             restart();
         } else if (step instanceof ClientStep.Wait wait) {
@@ -227,6 +251,17 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         } else {
             cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
         }
+    }
+
+    /** The judge ends this if the client misses its deadline. */
+    private void repeatUntilResult(List<ClientStep> traffic) {
+        judge.pendingCommand()
+                .ifPresent(command -> Cases.repeat(
+                        this,
+                        () -> traffic.forEach(this::execute),
+                        TRAFFIC_PAUSE / MILLI,
+                        () -> advanceAndCheck(TRAFFIC_PAUSE),
+                        rounds -> command.result().isEmpty()));
     }
 
     private void submit(int followUps) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.kv.rpc.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 
 /** A step of a {@link ClientModelTest}. */
@@ -33,6 +34,9 @@ sealed interface ClientStep {
 
     /** Nothing happens for some time. */
     record Wait(long millis) implements ClientStep {}
+
+    /** {@code traffic} is repeated until the current command has a result. */
+    record Traffic(List<ClientStep> traffic) implements ClientStep {}
 
     /** A change of a sharded cluster. */
     sealed interface ClusterChange extends ClientStep {}

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A run of a model-based test: scripted clients and a scripted Raft test the replicated service and the store with a
@@ -55,6 +56,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     /** After this time, relaxed writes are on disk. */
     private static final long FLUSH_TIME = 15 * MILLI;
+
+    private static final long TRAFFIC_PAUSE = 90 * MILLI;
 
     private static final ServiceStep.Key FIRST_KEY = new ServiceStep.Key(Pick.FIRST, false);
 
@@ -80,6 +83,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private final ScriptedClients clients;
     private final Map<GroupMember, ServiceNode> nodes = new HashMap<>();
     private final Map<GroupMember, TransferredSnapshot> earlierSnapshots = new HashMap<>();
+
+    /** An inspection calls the store, and so could refresh what it has cached between two equal requests. */
+    private boolean inspectsMembers = true;
 
     private ServiceModelTest(
             ServiceTestProfile profile,
@@ -123,6 +129,17 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                                 implementations,
                                 seed))
                 .withExamples(ServiceExamples.forProfile(profile));
+    }
+
+    /** The {@link Cases} that belong to the run with this seed. */
+    public static Stream<RandomSteps<?>> cases(ServiceTestProfile profile, Implementations implementations, long seed) {
+        return ServiceCases.ofRun(profile, seed)
+                .map(steps -> new RandomSteps<>(steps, () -> {
+                    ServiceModelTest test = new ServiceModelTest(
+                            profile, ServiceCases.SITUATION, /* endsWithExamination= */ false, implementations, seed);
+                    test.inspectsMembers = false;
+                    return test;
+                }));
     }
 
     /** The fixed steps of {@code task}. Nothing happens after the last one. */
@@ -205,6 +222,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             }
         } else if (step instanceof ServiceStep.Depose depose) {
             depose(depose.member().from(members));
+        } else if (step instanceof ServiceStep.Traffic steady) {
+            repeatUntilTimeouts(steady.traffic());
         } else if (step instanceof ServiceStep.ConfirmReads) {
             confirmReads();
         } else if (step instanceof ServiceStep.Restart restart) {
@@ -253,6 +272,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void inspect(GroupMember member, Text situation, Property property) {
+        if (!inspectsMembers) {
+            return;
+        }
         judge.inspect(nodes.get(member), member, situation, property);
         if (profile.hasDuplicates() && !setup.situation().get(ServiceSetup.EXAMPLE)) {
             judge.countSessions(nodes.get(member), member);
@@ -314,6 +336,18 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                         || request.entry().isEmpty(),
                 SIZE_BUDGET,
                 () -> Text.of("kv-spec.read-proposed", member.address(), request.text()));
+    }
+
+    private void repeatUntilTimeouts(List<ServiceStep> traffic) {
+        long end =
+                simulation.nowMicros() + options.requestTimeout().toMillis() * MILLI + ServiceJudge.TIMEOUT_TOLERANCE;
+        Cases.repeat(
+                this,
+                () -> traffic.forEach(this::execute),
+                TRAFFIC_PAUSE / MILLI,
+                () -> simulation.runUntil(simulation.nowMicros() + TRAFFIC_PAUSE),
+                rounds -> simulation.nowMicros() <= end);
+        judgeAll();
     }
 
     private void waitFor(long millis) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import io.multiraft.grader.spec.ScopedStore.Change;
 import io.multiraft.kv.rpc.Operation;
+import java.util.List;
 import java.util.Optional;
 
 /** A step of a {@link ServiceModelTest}. */
@@ -64,6 +65,9 @@ sealed interface ServiceStep {
 
     /** Nothing happens for some time. */
     record Wait(long millis) implements ServiceStep {}
+
+    /** {@code traffic} is repeated for longer than any request may wait for its outcome. */
+    record Traffic(List<ServiceStep> traffic) implements ServiceStep {}
 
     /** Who receives a request: the latest leader if it is preferred and exists, and otherwise {@code member}. */
     record Receiver(@Plain("true") boolean prefersLeader, Pick member) {}

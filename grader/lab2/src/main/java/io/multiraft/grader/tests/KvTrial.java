@@ -80,6 +80,7 @@ public final class KvTrial extends Trial {
      */
     public void runRandomEvents(ServiceTestProfile profile) {
         execute(ServiceModelTest.random(profile, implementations(), seed()));
+        ServiceModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
     }
 
     /** Tests the service with the fixed events of {@code task}. */
@@ -100,5 +101,6 @@ public final class KvTrial extends Trial {
     /** Like {@link #runRandomEvents}, but tests the client with scripted servers. */
     public void runRandomClientSteps() {
         execute(ClientModelTest.random(implementations().kvClient(), seed()));
+        ClientModelTest.cases(implementations().kvClient(), seed()).forEach(this::execute);
     }
 }

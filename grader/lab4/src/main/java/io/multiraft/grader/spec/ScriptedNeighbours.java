@@ -5,6 +5,7 @@ import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -64,6 +65,7 @@ final class ScriptedNeighbours implements Observer {
     private final SetMultimap<ByteString, Long> confirmations = HashMultimap.create();
 
     private final ScriptedPushes pushes;
+    private List<Address> crashedServers = List.of();
     private long requestCount;
     private long queryCount;
 
@@ -124,6 +126,14 @@ final class ScriptedNeighbours implements Observer {
         countsConfirmations = true;
     }
 
+    /** From now on, the requests to one server of each neighbour are lost; returns these servers. */
+    List<Address> crash(Pick server) {
+        crashedServers = neighbours.stream()
+                .map(neighbour -> server.from(neighbour.addresses()))
+                .toList();
+        return crashedServers;
+    }
+
     /** Hands each request of the group to the neighbour that will reply to it. */
     @Override
     public void onSend(Message message) {
@@ -134,6 +144,9 @@ final class ScriptedNeighbours implements Observer {
             queryCount++;
         } else if (group.server(message.to()).isEmpty()) {
             requestCount++;
+            if (crashedServers.contains(message.to())) {
+                return;
+            }
             pushes.observe(message);
             checkRepeatedDelete(message);
             neighbours.stream()
@@ -226,6 +239,19 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
+    void repeatEarlierRequest(int back, Server server) {
+        Lists.reverse(sentRequests).stream().distinct().skip(back).findFirst().ifPresent(sent -> repeat(sent, server));
+    }
+
+    /** The first request of this type that a neighbour has sent. */
+    <Q> Optional<Q> firstRequest(Class<Q> type) {
+        return sentRequests.stream()
+                .map(SentRequest::request)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
+    }
+
     void repeatDeleteRequests(Server server) {
         sentRequests.stream()
                 .filter(sent -> sent.request() instanceof DeleteRequest)
@@ -240,7 +266,9 @@ final class ScriptedNeighbours implements Observer {
     }
 
     private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
-        ScriptedPeer sender = neighbour.server(neighbour.addresses().get(0));
+        ScriptedPeer sender = neighbour.server(neighbour
+                .addresses()
+                .get(crashedServers.contains(neighbour.addresses().get(0)) ? 1 : 0));
         long gid = neighbour.gid();
         Address to = server.address();
         if (request instanceof PullRequest pull) {

@@ -57,6 +57,7 @@ final class ScriptedShardClients {
     private final List<ErrorCode> replies = new ArrayList<>();
     private ScriptedPeer clientEndpoint;
     private int valueCount;
+    private long highestKnownVersion = Long.MAX_VALUE;
 
     ScriptedShardClients(
             ShardModelTest test,
@@ -81,6 +82,11 @@ final class ScriptedShardClients {
     void addTo(Simulation simulation) {
         clientEndpoint = simulation.addScriptedPeer(new Address("client"));
         clientEndpoint.onReply(this::recordReply);
+    }
+
+    void keepConfig() {
+        highestKnownVersion = history.size() - 1L;
+        test.record(Text.of("shard-spec.clients-keep-config", highestKnownVersion));
     }
 
     void sendCommand(Command step) {
@@ -119,7 +125,7 @@ final class ScriptedShardClients {
                         .setOperation(command.operation())
                         .setKey(BucketData.bytesOf(command.key()))
                         .setValue(BucketData.bytesOf(command.value())))
-                .setConfigVersion(history.size() - 1)
+                .setConfigVersion(Math.min(history.size() - 1, highestKnownVersion))
                 .build();
         if (command.clientId() != examiner.id) {
             test.record(
@@ -252,6 +258,11 @@ final class ScriptedShardClients {
         test.record(Text.of("shard-spec.large-value", value.length(), bucket));
         sendAsExaminer(Operation.PUT, keys.inBucket(bucket).get(1), value);
         test.run(10 * MILLI);
+    }
+
+    /** Sends the leader a Get or a Put that the transcript omits. */
+    void sendInBackground(Operation operation, int bucket) {
+        sendAsExaminer(operation, keys.inBucket(bucket).get(0), operation == Operation.PUT ? newValue() : "");
     }
 
     private void sendAsExaminer(Operation operation, String key, String value) {

@@ -28,7 +28,7 @@ record ShardDeletionChecks(
         ScriptedNeighbours neighbours,
         boolean limitsBytes) {
     /** How soon all frozen copies must be deleted after all groups have received their buckets. */
-    private static final long DELETION_TIMEOUT = 20 * SECOND;
+    static final long DELETION_TIMEOUT = 20 * SECOND;
 
     /** In each of these rounds, a leader would repeat a Delete request if it ignored the reply. */
     private static final int IDLE_ROUNDS = 5;

@@ -67,12 +67,15 @@ record ShardHandoverChecks(
     void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage) {
         long timeout = followsOutage ? SETTLE_TIMEOUT : MOVED_BUCKET_TIMEOUT; // its backoff may have grown
         long start = test.nowMicros();
+        String key = profile.hasAvailability()
+                ? "shard-spec.available-buckets-not-served"
+                : "shard-spec.buckets-not-received";
         while (test.nowMicros() < start + CONFIG_TIME || isWaitingFor(neighbour)) {
             require(
                     test.nowMicros() < start + timeout,
-                    AVAILABILITY,
+                    profile.hasAvailability() ? AVAILABILITY : LIVENESS,
                     () -> Text.of(
-                            "shard-spec.available-buckets-not-served",
+                            key,
                             neighbour.gid(),
                             timeout / SECOND,
                             Text.list(judge.state().awaitedHandovers().keySet())));

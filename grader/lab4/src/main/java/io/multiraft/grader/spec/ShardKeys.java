@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 final class ShardKeys {
     private static final int KEYS_PER_BUCKET = 3;
-    private static final int MAX_USED_BUCKETS = 5;
+    private static final int MAX_USED_BUCKETS = 7;
     private static final List<Integer> BYTE_BOUNDARIES = List.of(0, 127, 128, 255, 256);
     private static final List<Integer> DECIMAL_BOUNDARIES = List.of(9, 10, 99, 100, 999, 1_000);
     private static final String LONG_PREFIX = "long".repeat(70);

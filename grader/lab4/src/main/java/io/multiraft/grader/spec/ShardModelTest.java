@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A run of a model-based test of a shard group with a random sequence of events. The config server, the clients and the
@@ -71,6 +72,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final ShardTestProfile profile;
     private final Situation situation;
     private final Optional<ShardTask> task;
+    private final boolean isCase;
     private final Simulation simulation;
     private final List<Config> history = new ArrayList<>();
     private final LastConfigQueries lastConfigQueries;
@@ -90,18 +92,20 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             ShardTestProfile profile,
             Situation situation,
             Optional<ShardTask> task,
+            boolean isCase,
             Implementations implementations,
             long seed) {
         this.profile = profile;
         this.situation = situation;
         this.task = task;
+        this.isCase = isCase;
         this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53434F4E);
         int buckets = situation.get(ShardDimensions.BUCKETS);
         this.history.add(Config.initial(buckets));
         this.lastConfigQueries = new LastConfigQueries(simulation, List.of(ScriptedConfigServer.ADDRESS));
         // the keys are drawn last, so that plainer keys change nothing else
-        boolean readsUseLog = random.nextBoolean() && task.isEmpty();
+        boolean readsUseLog = random.nextBoolean() && task.isEmpty() && !isCase;
         this.rareSituation = random.nextInt(12);
         this.keys = new ShardKeys(buckets, situation.get(ShardDimensions.KEYS), random);
         this.group = new GroupUnderTest(
@@ -127,7 +131,32 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 new ShardStepGenerator(profile, situation, seed).drawSteps(),
                 situation,
                 PLAIN_VALUES,
-                plainer -> new ShardModelTest(profile, plainer, Optional.empty(), implementations, seed));
+                plainer -> new ShardModelTest(
+                        profile, plainer, Optional.empty(), /* isCase= */ false, implementations, seed));
+    }
+
+    /** The {@link Cases} that belong to the run with this seed. */
+    public static Stream<RandomSteps<?>> cases(ShardTestProfile profile, Implementations implementations, long seed) {
+        return ShardCases.ofRun(profile, seed)
+                .map(steps -> new RandomSteps<>(
+                        steps,
+                        () -> new ShardModelTest(
+                                profile,
+                                ShardCases.SITUATION,
+                                Optional.empty(),
+                                /* isCase= */ true,
+                                implementations,
+                                seed)));
+    }
+
+    /** The same for a client of lab 4. */
+    public static Stream<RandomSteps<?>> casesForClient(ShardClientFactory factory, long seed) {
+        return ClientModelTest.cases(ClientCases.OF_SHARDS, seed, simulation -> {
+            ScriptedCluster cluster = new ScriptedShardedCluster(
+                    factory, simulation, ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 1), SimRandom.of(seed));
+            cluster.recover();
+            return cluster;
+        });
     }
 
     /** The fixed sequence of events that tests {@code task}. */
@@ -136,7 +165,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 List.of(),
                 ShardTaskScripts.SITUATION,
                 List.of(PLAIN_KEYS),
-                situation -> new ShardModelTest(task.profile(), situation, Optional.of(task), implementations, seed));
+                situation -> new ShardModelTest(
+                        task.profile(), situation, Optional.of(task), /* isCase= */ false, implementations, seed));
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -187,6 +217,11 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                     .run(task.get());
             return;
         }
+        if (isCase) {
+            new ShardCaseSteps(this, group, judge, configServer, administrator, clients, scriptedNeighbours, handovers)
+                    .execute(steps);
+            return;
+        }
         int earlierVersions = situation.get(ShardDimensions.EARLIER_VERSIONS);
         if (earlierVersions > 0) {
             administrator.addVersionsWithoutOwners(earlierVersions);
@@ -230,7 +265,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return simulation.nowMicros();
     }
 
-    private void execute(ShardStep step) {
+    void execute(ShardStep step) {
         if (step instanceof ShardStep.Configure change) {
             administrator.configure(change);
         } else if (step instanceof ShardStep.Command command) {

@@ -112,6 +112,49 @@ sealed interface ShardStep {
     /** A server crashes and restarts, or all do if {@code server} is empty. */
     record Restart(Optional<Pick> server, int reappliedEntries) implements ShardStep {}
 
+    /** A step that only {@link ShardCases} use. {@link ShardCaseSteps} executes it. */
+    sealed interface OfCase extends ShardStep {}
+
+    /** The steps of cases that have no components. */
+    enum Event implements OfCase {
+        /** All groups join in the first version. */
+        ALL_JOIN,
+        /** The neighbours leave in one version. */
+        NEIGHBOURS_LEAVE,
+        /** The group must adopt all versions, unless it waits for a bucket. */
+        ADOPT,
+        /** Commits resume, the traffic ends, and all groups must receive their buckets. */
+        SETTLE,
+        /** The requests of the group that the neighbours have not answered are lost. */
+        LOSE_REQUESTS,
+        /** The config server crashes, until the group needs another version. */
+        CRASH_CONFIG_SERVER,
+        /** The clients no longer learn of new versions. */
+        KEEP_CLIENT_CONFIG
+    }
+
+    /** What the leader receives again and again from now on. */
+    enum Traffic implements OfCase {
+        READS,
+        /** Commits are so slow that the log nearly always has an entry that is not applied. */
+        WRITES,
+        PULLS,
+        DELETES,
+        STATUS_REQUESTS
+    }
+
+    /** The server at this position crashes in each neighbour. */
+    record CrashInNeighbours(Pick server) implements OfCase {}
+
+    /** The group must receive what this neighbour has for it. The others do not reply. */
+    record AwaitBuckets(Pick neighbour) implements OfCase {}
+
+    /** The group and this neighbour must delete what they have handed over to each other. The others reply NOT_YET. */
+    record AwaitDeletions(Pick neighbour) implements OfCase {}
+
+    /** A request arrives again at the first server: the latest of the different ones if {@code back} is 0. */
+    record AskAgain(int back) implements OfCase {}
+
     /** How a configuration differs from the previous one. */
     enum Change {
         JOIN,

@@ -64,6 +64,7 @@ public final class ShardTrial extends Trial {
      */
     public void runRandomEvents(ShardTestProfile profile) {
         execute(ShardModelTest.random(profile, implementations(), seed()));
+        ShardModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
     }
 
     /** Tests one task of the handout with a fixed sequence of events, which needs no method of a later task. */
@@ -74,6 +75,7 @@ public final class ShardTrial extends Trial {
     /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
         execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
+        ShardModelTest.casesForClient(implementations().shardClient(), seed()).forEach(this::execute);
     }
 
     /**

@@ -110,6 +110,11 @@ final class ApplicationUnderTest {
         return ConfigReplies.configIn(readReply);
     }
 
+    /** Answers a query without the log. */
+    ConfigReply read(ConfigCommand query) {
+        return parse(application.read(query, state));
+    }
+
     Config latest() {
         return query(ConfigCommands.LATEST);
     }

@@ -380,7 +380,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         }
     }
 
-    private static Text describe(ConfigReply reply) {
+    static Text describe(ConfigReply reply) {
         if (reply.hasConfig()) {
             return Text.verbatim(ConfigJson.write(ConfigReplies.configIn(reply)));
         }

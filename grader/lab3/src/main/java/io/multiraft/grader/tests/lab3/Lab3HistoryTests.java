@@ -134,6 +134,7 @@ final class Lab3HistoryTests {
         }
         cluster.checkHistory(client);
         checkRestoredServersComputeTheSame(trial);
+        RepeatedRequests.check(trial);
     }
 
     private static void checkRestoredServersComputeTheSame(ConfigTrial trial) {

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A <em>case</em> is a fixed list of steps for a {@link ModelBasedTest}. The cases of a test enumerate what random steps
+ * reach too seldom: each pair of overlapping operations, the same request before and after each change of a server's
+ * state, and each deadline under each kind of traffic.
+ */
+final class Cases {
+    /** Odd, so that it permutes the runs: a part of them gets cases of all kinds. */
+    private static final int STRIDE = 37;
+
+    private Cases() {}
+
+    /** The cases of one run. Any {@code runs} consecutive runs, a power of two, get each case exactly once. */
+    static <T> Stream<T> ofRun(List<T> cases, int runs, long seed) {
+        return IntStream.iterate(Math.floorMod(seed * STRIDE, runs), i -> i < cases.size(), i -> i + runs)
+                .mapToObj(cases::get);
+    }
+
+    /** The steps of all {@code parts}, one after the other. */
+    @SafeVarargs
+    static <S> List<S> concat(List<? extends S>... parts) {
+        List<S> steps = new ArrayList<>();
+        for (List<? extends S> part : parts) {
+            steps.addAll(part);
+        }
+        return steps;
+    }
+
+    /**
+     * Repeats {@code traffic} as long as {@code continues} accepts the number of rounds so far. The transcript keeps the
+     * first round as one event, and the one in which the traffic itself fails.
+     *
+     * @param pause lets {@code millis} ms pass
+     */
+    static void repeat(ModelBasedTest<?> test, Runnable traffic, long millis, Runnable pause, IntPredicate continues) {
+        List<Text> sentences = test.sentences();
+        int start = sentences.size();
+        traffic.run();
+        test.record(sentences.size() > start ? Text.of("spec.repeated", millis) : Text.of("spec.time-passes"));
+        List<Text> firstRound = sentences.subList(start, sentences.size());
+        Text event = Text.sentences(List.copyOf(firstRound));
+        firstRound.clear();
+        sentences.add(event);
+        int end = sentences.size();
+        pause.run();
+        for (int rounds = 1; continues.test(rounds); rounds++) {
+            traffic.run();
+            sentences.subList(end, sentences.size()).clear();
+            pause.run();
+        }
+    }
+}

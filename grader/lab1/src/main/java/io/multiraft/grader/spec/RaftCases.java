@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.common.collect.Maps;
+import io.multiraft.grader.campaign.RaftDimensions;
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.spec.RaftStep.AllReply;
+import io.multiraft.grader.spec.RaftStep.CommandSize;
+import io.multiraft.grader.spec.RaftStep.Compact;
+import io.multiraft.grader.spec.RaftStep.CompactEarlier;
+import io.multiraft.grader.spec.RaftStep.FillLog;
+import io.multiraft.grader.spec.RaftStep.FinishWork;
+import io.multiraft.grader.spec.RaftStep.Propose;
+import io.multiraft.grader.spec.RaftStep.Read;
+import io.multiraft.grader.spec.RaftStep.RepeatRequest;
+import io.multiraft.grader.spec.RaftStep.RequestVoteAndLose;
+import io.multiraft.grader.spec.RaftStep.Restart;
+import io.multiraft.grader.spec.RaftStep.Wait;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The {@link Cases} of a {@link RaftModelTest}. */
+final class RaftCases {
+    private static final int RUNS = 256;
+
+    /** The first peer lacks more entries than a compacted log may keep. */
+    private static final RaftStep FILL_LOG = new FillLog(RaftDimensions.TRAILING_ENTRIES + 4, /* lags= */ true);
+
+    private static final RaftStep ALL_REPLY = new AllReply(0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
+    private static final RaftStep OTHERS_REPLY = new AllReply(0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
+    private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
+    private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
+    private static final List<RaftStep> ELECTION = List.of(Wait.LONGEST, ALL_REPLY);
+
+    private static final Map<RaftTestProfile, List<List<RaftStep>>> CASES =
+            Maps.toMap(List.of(RaftTestProfile.values()), RaftCases::of);
+
+    private RaftCases() {}
+
+    static Stream<List<RaftStep>> ofRun(RaftTestProfile profile, long seed) {
+        return Cases.ofRun(CASES.get(profile), profile == RaftTestProfile.READS ? RUNS : 4 * RUNS, seed);
+    }
+
+    /** Only the steps compact the log and propose commands. */
+    static Situation situation(RaftTestProfile profile, long seed) {
+        return profile.dimensions()
+                .draw(seed)
+                .with(RaftDimensions.SERVERS, 3)
+                .with(RaftDimensions.HEARTBEAT_MILLIS, 50)
+                .with(RaftDimensions.COMMAND_BYTES, 0)
+                .with(RaftDimensions.CALLBACKS, false)
+                .with(RaftDimensions.ENTRIES_PER_COMPACTION, 0);
+    }
+
+    private static List<List<RaftStep>> of(RaftTestProfile profile) {
+        List<List<RaftStep>> traffic = List.of(
+                List.of(),
+                List.of(PROPOSE),
+                List.of(new RepeatRequest(0)),
+                List.of(new RequestVoteAndLose(Pick.FIRST, /* termOffset= */ 0, 0, 0)));
+        return switch (profile) {
+            case ELECTION, PERSISTENCE -> List.of();
+            case REPLICATION -> underTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
+            case COMPACTION ->
+                Cases.concat(
+                        staleCompactions(),
+                        underTraffic(
+                                List.of(FILL_LOG, new Compact()),
+                                List.of(PROPOSE),
+                                List.of(List.of(), List.of(PROPOSE), List.of(PROPOSE, new Compact()))));
+            case READS ->
+                Cases.concat(
+                        underTraffic(
+                                List.of(FILL_LOG), List.of(READ), List.of(List.of(), List.of(PROPOSE), List.of(READ))),
+                        underTraffic(
+                                List.of(FILL_LOG),
+                                List.of(PROPOSE, OTHERS_REPLY, READ, PROPOSE),
+                                List.of(List.of(), List.of(PROPOSE), List.of(READ))),
+                        underTraffic(List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))));
+        };
+    }
+
+    /** A new leader gets {@code work}. Its requests are lost in different phases of repairing the first peer's log. */
+    private static List<List<RaftStep>> underTraffic(
+            List<RaftStep> start, List<RaftStep> work, List<List<RaftStep>> kinds) {
+        List<List<RaftStep>> cases = new ArrayList<>();
+        for (List<RaftStep> traffic : kinds) {
+            for (int rounds : List.of(1, 3)) {
+                for (boolean hasBareMajority : List.of(false, true)) {
+                    cases.add(Cases.concat(
+                            start,
+                            ELECTION,
+                            Collections.nCopies(rounds, ALL_REPLY),
+                            work,
+                            List.of(new FinishWork(traffic, hasBareMajority))));
+                }
+            }
+        }
+        return cases;
+    }
+
+    /** The service compacts twice. The second index is higher than the first, the same, lower, or 0. */
+    private static List<List<RaftStep>> staleCompactions() {
+        List<RaftStep> sendsSnapshot =
+                Cases.concat(ELECTION, List.of(ALL_REPLY, PROPOSE, OTHERS_REPLY, PROPOSE, OTHERS_REPLY));
+        List<List<RaftStep>> changes = List.of(
+                List.of(),
+                List.of(new Restart(/* keepsRelaxedWrites= */ true)),
+                List.of(RaftStepGenerator.WHOLE_SNAPSHOT),
+                sendsSnapshot,
+                Cases.concat(sendsSnapshot, List.of(new Compact())));
+        List<List<RaftStep>> cases = new ArrayList<>();
+        for (List<RaftStep> change : changes) {
+            for (int back : List.of(1, 2, 5, RaftStep.ALL)) {
+                cases.add(Cases.concat(
+                        List.of(FILL_LOG, new CompactEarlier(2)), change, List.of(new CompactEarlier(back))));
+            }
+        }
+        return cases;
+    }
+}

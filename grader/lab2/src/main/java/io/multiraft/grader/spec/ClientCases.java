@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.spec.ClientStep.Execute;
+import io.multiraft.grader.spec.ClientStep.Hint;
+import io.multiraft.grader.spec.ClientStep.ReplaceServers;
+import io.multiraft.grader.spec.ClientStep.Reply;
+import io.multiraft.grader.spec.ClientStep.ToggleConfigServers;
+import io.multiraft.grader.spec.ClientStep.Traffic;
+import io.multiraft.grader.spec.ClientStep.Wait;
+import io.multiraft.kv.rpc.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/** The {@link Cases} of a {@link ClientModelTest}: a command gets no result while something else happens all the time. */
+final class ClientCases {
+    static final int RUNS = 512;
+
+    private static final ClientStep EXECUTE = new Execute(0);
+    private static final ClientStep OK = reply(ErrorCode.OK, Hint.NOBODY);
+    private static final ClientStep WRONG_GROUP = reply(ErrorCode.WRONG_GROUP, Hint.NOBODY);
+
+    static final List<List<ClientStep>> OF_ONE_GROUP = List.of(
+            under(EXECUTE),
+            under(reply(ErrorCode.TIMEOUT, Hint.NOBODY)),
+            under(reply(ErrorCode.NOT_LEADER, Hint.NOBODY)),
+            under(reply(ErrorCode.NOT_LEADER, Hint.MEMBER)),
+            underLateReplies(ErrorCode.OK),
+            underLateReplies(ErrorCode.NOT_LEADER));
+
+    static final List<List<ClientStep>> OF_SHARDS = Cases.concat(
+            OF_ONE_GROUP,
+            List.of(
+                    under(WRONG_GROUP),
+                    under(new ReplaceServers()),
+                    under(new ReplaceServers(), WRONG_GROUP),
+                    under(new ToggleConfigServers(), WRONG_GROUP),
+                    underLateReplies(ErrorCode.WRONG_GROUP)));
+
+    private ClientCases() {}
+
+    private static List<ClientStep> under(ClientStep... traffic) {
+        return List.of(EXECUTE, new Wait(10), new Traffic(List.of(traffic)));
+    }
+
+    /** The replies belong to the attempts of the previous command, and then to earlier ones of the current command. */
+    private static List<ClientStep> underLateReplies(ErrorCode error) {
+        ClientStep late = new Reply(Optional.of(Pick.FIRST), error, Hint.MEMBER, Pick.FIRST, false);
+        return Cases.concat(List.of(EXECUTE, new Wait(2_500), OK), under(late, new Wait(150)));
+    }
+
+    private static ClientStep reply(ErrorCode error, Hint hint) {
+        return new Reply(Optional.empty(), error, hint, new Pick(1), /* redirectsBack= */ true);
+    }
+}
