@@ -16,6 +16,7 @@ import io.multiraft.grader.text.Text;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -120,6 +121,22 @@ class HintsTest {
                         FileAccess.filesIn(GraderSources.HOME.resolve(layer.module() + "/src/main/java")).stream())
                 .filter(file -> file.endsWith(typeAndName[0] + ".java"))
                 .anyMatch(file -> TextFile.read(file).contains(" " + typeAndName[1] + "("));
+    }
+
+    /** Reports and pages show the question as it is. */
+    @Test
+    void classesThatStudentsMayDeleteAreKnownAndOccurInNoQuestion() {
+        Set<String> deletable = SourceMethods.typeNames(GraderSources.HOME);
+        Set<String> known = Hints.namedClasses();
+        Function<Text, List<String>> classesIn = text -> METHOD.matcher(text.toString())
+                .results()
+                .map(method -> method.group().split("\\.", 2)[0])
+                .filter(deletable::contains)
+                .toList();
+        for (Hint hint : ALL) {
+            assertThat(classesIn.apply(hint.question())).as(hint.id()).isEmpty();
+            assertThat(classesIn.apply(hint.check())).as(hint.id()).isSubsetOf(known);
+        }
     }
 
     @Test

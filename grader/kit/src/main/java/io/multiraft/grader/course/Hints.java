@@ -7,7 +7,9 @@ import io.multiraft.grader.check.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,14 @@ public final class Hints {
 
     static Stream<Hint> all() {
         return upTo(LabDescription.ALL.get(LabDescription.ALL.size() - 1).name());
+    }
+
+    /** The classes of the skeleton that hints name. Students are free to delete them. */
+    public static Set<String> namedClasses() {
+        return Stream.concat(
+                        Stream.of("CommandValidator", "Quorum", "RoleState"), // these are named only in sentences
+                        all().flatMap(hint -> hint.method().stream()).map(method -> method.split("\\.", 2)[0]))
+                .collect(Collectors.toSet());
     }
 
     /** The hint with this id, if there is one. */

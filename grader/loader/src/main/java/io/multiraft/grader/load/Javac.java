@@ -147,14 +147,14 @@ final class Javac {
             files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             StringWriter output = new StringWriter();
             SizeLimit limit = new SizeLimit(MAX_CLASS_BYTES);
-            boolean compiled = compiler.getTask(
-                            output,
-                            new LimitedFileManager(files, limit),
-                            diagnostics,
-                            options,
-                            null,
-                            sources.entrySet().stream().map(Javac::inMemory).toList())
-                    .call();
+            JavaCompiler.CompilationTask task = compiler.getTask(
+                    output,
+                    new LimitedFileManager(files, limit),
+                    diagnostics,
+                    options,
+                    null,
+                    sources.entrySet().stream().map(Javac::inMemory).toList());
+            boolean compiled = IdentityHashUses.compileAndStore(task, target);
             if (limit.isExceeded()) {
                 throw new ImplementationException(Text.of("load.classes-too-large", MAX_CLASS_BYTES >> 20));
             }

@@ -220,6 +220,31 @@ class TimelinePageTest {
     }
 
     @Test
+    void changedFieldsAndReplacedEntriesAreMarked() throws IOException, InterruptedException {
+        addMessage("x");
+        addMessage("y");
+        VariableChanges changes = new VariableChanges();
+        changes.record(events.get(1), Map.of("Replica.id", "7", "Replica.next", "1", "Replica.waiters[1]", "<b>"));
+        changes.record(events.get(3), Map.of("Replica.id", "7", "Replica.next", "2"));
+        events.get(1).state.put("entries", List.of(new ScriptedRaftState.ShownEntry(1, "1", "x")));
+        events.get(3)
+                .state
+                .putAll(Map.of(
+                        "entries",
+                        List.of(new ScriptedRaftState.ShownEntry(1, "2", "y")),
+                        "lastIndex",
+                        1,
+                        "lastApplied",
+                        1));
+        open(List.of(3), "facts");
+
+        assertThat(textsOf(".variables th")).isEqualTo("next|waiters[1]|id");
+        assertThat(textsOf(".variables .changed td")).isEqualTo("1 → 2|<b>");
+        assertThat(textsOf(".entries td")).isEqualTo("1|x|✗|2|y|●");
+        assertNothingWasLoadedOrReported();
+    }
+
+    @Test
     void aTestWithoutANetworkShowsItsValues() throws IOException, InterruptedException {
         values.add(new Evidence.Value("groups", "1, 2"));
         values.add(new Evidence.Value("expectedOwners", "<b>[1, 1, 2]"));

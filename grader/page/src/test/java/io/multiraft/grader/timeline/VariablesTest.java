@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VariablesTest {
@@ -85,6 +86,19 @@ class VariablesTest {
         assertThat(read(new Box(new TraceRecord(1, 2, "n1", "seed", "secret"))))
                 .containsExactly(entry("Box.value", "<Object>"));
         assertThat(Variables.of(List.of(new Box(1)))).isEmpty();
+    }
+
+    @Test
+    void aVeryLongRunKeepsTheRowsOfItsLastEvents() {
+        VariableChanges changes = new VariableChanges();
+        List<Timeline.Event> events =
+                Stream.generate(Timeline.Event::new).limit(10).toList();
+        events.forEach(event ->
+                changes.record(event, Map.of("constant", "1", "large", "x".repeat(1 << 20) + events.indexOf(event))));
+
+        assertThat(events.get(0).variables).isEmpty();
+        assertThat(events.get(6).variables).containsOnlyKeys("constant", "large");
+        assertThat(events.get(9).variables).containsOnlyKeys("large");
     }
 
     @Test

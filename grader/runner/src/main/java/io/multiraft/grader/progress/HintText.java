@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.progress;
 
+import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
@@ -8,7 +9,11 @@ import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A hint as students see it, with a place in their own code.
@@ -19,6 +24,9 @@ import java.util.Optional;
  *     hint names no method, or if the method was not found
  */
 public record HintText(Text topic, List<String> levels, Optional<String> place) {
+    /** A class with a member, or a class whose name is neither an ordinary word nor that of an RPC. */
+    private static final Pattern NAME =
+            Pattern.compile("(?:[Tt]he )?(?<![\\w.])(?:([A-Z]\\w+)\\.(\\w+)|(?!PreVote)((?:[A-Z][a-z]+){2,}))");
 
     /** The hint for a failed test. */
     public static HintText forFailure(Path home, Hint hint, Text title, Property property) {
@@ -37,12 +45,28 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
                         ? Text.of("report.look-at", name)
                         : Text.of("report.look-at-place", name, place.get()))
                 .orElse(Text.EMPTY);
+        Set<String> declared = SourceMethods.typeNames(home);
+        Set<String> deleted = declared.isEmpty() ? Set.of() : Sets.difference(Hints.namedClasses(), declared);
         return new HintText(
                 topic,
-                List.of(
-                        hint.question().shown(),
-                        hint.ruleWithReferences().shown(),
-                        Text.sentences(method, hint.check()).shown()),
+                Stream.of(hint.question(), hint.ruleWithReferences(), Text.sentences(method, hint.check()))
+                        .map(level -> without(deleted, level.shown()))
+                        .toList(),
                 place);
+    }
+
+    /** Replaces each deleted class by words about its job. */
+    private static String without(Set<String> deleted, String words) {
+        return NAME.matcher(words).replaceAll(name -> {
+            boolean hasMember = name.group(1) != null;
+            if (!deleted.contains(name.group(hasMember ? 1 : 3))) {
+                return "$0";
+            }
+            String job = name.group(hasMember ? 2 : 3)
+                    .replaceAll("(?<=.)(?=[A-Z])", " ")
+                    .toLowerCase(Locale.ROOT);
+            Text own = Text.of("report.own-code", job);
+            return (name.start() == 0 || words.startsWith(". ", name.start() - 2) ? own.capitalized() : own).shown();
+        });
     }
 }

@@ -265,20 +265,22 @@ public final class Grading {
                 RunOutcome checked = crossCheck.verify(tally.test(), tally.outcomes.get(0L));
                 tally.add(0, workers.confirm(tally.test(), checked));
             }
+            long slice = tally.firstFailedSlice == Long.MAX_VALUE ? 0 : tally.firstFailedSlice;
+            tally.add(slice, crossCheck.explain(tally.planned(), tally.outcomes.get(slice), workers));
         }
     }
 
     private void runSlices(Deque<Slice> slices, Workers workers, CrossProcessCheck crossCheck) {
         for (Slice slice = nextSlice(slices); slice != null; slice = nextSlice(slices)) {
             PlannedTest planned = slice.tally().planned();
-            RunRequest request = new RunRequest.Runs(
+            RunRequest.Runs request = new RunRequest.Runs(
                     planned.test().method(),
                     planned.classes(),
                     seeds.of(planned.test().method(), slice.firstRun(), slice.endRunExclusive()));
             RunOutcome outcome =
                     repeatedCrashes.outcomeIfSkipped(planned.test()).orElseGet(() -> workers.execute(request));
-            if (isolation.isEmpty() && planned.test().hasRandomRuns() && slice.firstRun() == 0 && outcome.hasPassed()) {
-                crossCheck.repeat(planned.test(), request, outcome);
+            if (isolation.isEmpty()) {
+                crossCheck.repeat(planned.test(), request, slice.firstRun() == 0, outcome);
             }
             completeSlice(slice, outcome);
         }

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.Hint;
+import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HintTextTest {
+    @Test
+    void aHintNamesOnlyClassesThatTheStudentHas(@TempDir Path home) {
+        Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
+        Hint hint = Hints.withId("hints-lab2.acknowledged-without-execution").orElseThrow();
+        Supplier<String> words = () -> HintText.forFailure(home, hint, Text.EMPTY, Property.LINEARIZABILITY)
+                .levels()
+                .toString();
+        FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
+        assertThat(words.get())
+                .contains("Look at your code for \"entry applied\".")
+                .doesNotContain("PendingRequests");
+        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
+        assertThat(words.get()).contains("Look at PendingRequests.entryApplied.");
+    }
+}
