@@ -73,6 +73,14 @@ class ShownFailuresTest {
         assertThat(timeline.path("messages")).hasSizeGreaterThan(1);
         assertThat(timeline.findValues("entries").toString()).contains("\"index\":1");
         assertThat(timeline.findValues("variables").toString()).contains(".proposedByIndex[");
+    }
+
+    @Test
+    void recordsAreNotGuessedAndThoseOfTheTestAreLabelled() {
+        JsonNode timeline = timelineOf(
+                SERVICE_TEST,
+                new Implementations(new LayerCompiler(PatchFixture.home())
+                        .compile(ImplementationChoice.all("reference"), List.of(Layer.KV))));
         assertThat(timeline.findValues("writes").toString())
                 .contains("written by the test")
                 .doesNotContain("term=");
@@ -99,6 +107,9 @@ class ShownFailuresTest {
 
         assertThat(outcome.hasPassed()).isTrue();
         assertThat(timeline.findValues("variables")).isEmpty();
+        assertThat(timeline.findValues("prints"))
+                .as("nor does the grader print anything")
+                .isEmpty();
     }
 
     @Test

@@ -175,6 +175,14 @@ final class ClientOperations {
                 .max(Comparator.comparing(Operation::to));
     }
 
+    Optional<Operation> lastRead(String key) {
+        return operations.stream()
+                .filter(each -> each.to() != null
+                        && each.text().contains("GET")
+                        && stringsIn(each.text()).anyMatch(key::equals))
+                .max(Comparator.comparing(Operation::to));
+    }
+
     /** Marks an operation as the one that the finding objects to. */
     void blame(Operation wrong, List<Event> events) {
         String problem = Text.format("page.see-finding");

@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +38,7 @@ final class ExplainingEvents {
     private static final int MAX_PER_KIND = 2;
 
     private static final int MAX_EVENTS = 12;
+    private static final Pattern BUCKET_FIELD = Pattern.compile("\\bbucket=(\\d{1,9})");
 
     /** Enough to show how often a node sends. */
     private static final int MAX_REQUESTS = 3;
@@ -138,6 +141,9 @@ final class ExplainingEvents {
                 addEventsOfProperty(operations);
             }
         }
+        if (finding.property() == Property.HANDOVER) {
+            addLastCommandForBucket();
+        }
         if (!found.isEmpty()) {
             addRestarts();
         }
@@ -185,6 +191,19 @@ final class ExplainingEvents {
                 .max(Comparator.comparingInt(Set::size))
                 .ifPresent(senders ->
                         senders.descendingSet().stream().limit(MAX_REQUESTS).forEach(found::add));
+    }
+
+    /** A late chunk or deletion can damage a bucket without changing its status. */
+    private void addLastCommandForBucket() {
+        Predicate<String> namesBucket = command -> BUCKET_FIELD
+                .matcher(command)
+                .results()
+                .anyMatch(field -> buckets.contains(Long.valueOf(field.group(1))));
+        IntStream.range(0, events.size())
+                .filter(index -> namedLanes.contains(events.get(index).lane)
+                        && events.get(index).applied.stream().anyMatch(namesBucket))
+                .max()
+                .ifPresent(found::add);
     }
 
     private boolean changesNamedBucket(Mark mark) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Streams;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -12,8 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Draws the requests that a test passes to a node by calling a method, and their outcomes, as messages of clients. */
 final class ScriptedRequests {
@@ -89,6 +92,17 @@ final class ScriptedRequests {
         received.messageIndex = messages.size();
         message.handlingEvents.add(events.current());
         messages.add(message);
+    }
+
+    /** The request that the first sentence of {@code facts} names; else the latest copy of one that a later one names. */
+    Optional<Object> blamedIn(Text facts) {
+        Set<Text> named =
+                namedIn(facts).stream().map(id -> requests.get(id).command()).collect(Collectors.toSet());
+        return namedIn(facts.parts().findFirst().orElse(Text.EMPTY)).stream()
+                .findFirst()
+                .or(() -> Streams.findLast(requests.values().stream()
+                        .filter(sent -> sent.command().parts().skip(1).anyMatch(named::contains))
+                        .map(Sent::id)));
     }
 
     /** The ids of the requests that {@code facts} name, in this order. Of equal requests, it is the latest. */

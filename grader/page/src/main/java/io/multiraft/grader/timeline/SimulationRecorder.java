@@ -18,6 +18,7 @@ import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -74,6 +75,10 @@ final class SimulationRecorder implements RunRecorder {
 
     private static final Set<Property> ABOUT_RESULTS =
             Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, Property.HANDOVER);
+
+    /** These findings object to the value that the last Get of their key has returned. */
+    private static final List<String> ABOUT_LAST_READ = List.of(
+            "history.append-lost", "history.appended-key-lost", "history.appended-twice", "history.appends-reordered");
 
     private record TimerKey(int lane, String name) {}
 
@@ -428,19 +433,32 @@ final class SimulationRecorder implements RunRecorder {
                 .map(operations::get)
                 .toList();
         named.forEach(operation -> found.addAll(operation.callAndReturn()));
-        if (noticed.isEmpty()) {
-            named.stream()
+        Optional<Timeline.Operation> blamed = wrongOperation(finding, noticed.isPresent());
+        blamed.ifPresent(wrong -> {
+            operations.lastWriteBefore(wrong).ifPresent(write -> found.addAll(write.callAndReturn()));
+            operations.blame(wrong, events.all());
+            found.addAll(wrong.callAndReturn());
+        });
+        if (blamed.isEmpty() && !scriptedRequests.isEmpty()) { // the test has inspected the server after its last event
+            finding.valuesOf(Argument.Type.SERVER)
                     .findFirst()
-                    .or(() -> operations
-                            .endingTheRun(events.all(), simulation.eventCount())
-                            .filter(last -> scriptedRequests.isEmpty() && ABOUT_RESULTS.contains(finding.property())))
-                    .ifPresent(wrong -> {
-                        operations.lastWriteBefore(wrong).ifPresent(write -> found.addAll(write.callAndReturn()));
-                        operations.blame(wrong, events.all());
-                        found.addAll(wrong.callAndReturn());
-                    });
+                    .flatMap(server -> events.lastOf(laneNumbers.get(new Address(server.toString()))))
+                    .ifPresent(found::add);
         }
         return List.copyOf(found);
+    }
+
+    private Optional<Timeline.Operation> wrongOperation(Finding finding, boolean hasEventFailed) {
+        if (ABOUT_LAST_READ.stream().anyMatch(finding.facts()::has)) {
+            return finding.valuesOf(Argument.Type.KEY).findFirst().flatMap(key -> operations.lastRead(key.toString()));
+        } else if (hasEventFailed) {
+            return Optional.empty();
+        }
+        return scriptedRequests.isEmpty()
+                ? operations
+                        .endingTheRun(events.all(), simulation.eventCount())
+                        .filter(last -> ABOUT_RESULTS.contains(finding.property()))
+                : scriptedRequests.blamedIn(finding.facts()).map(operations::get);
     }
 
     private List<Integer> eventsWithNumber(long number) {

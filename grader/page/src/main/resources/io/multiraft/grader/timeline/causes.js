@@ -36,6 +36,12 @@ export function explanation(run) {
     causesOf(run, key, steps).forEach((event) => chain.add(event));
     for (const effect of effectsOf(run, key)) chain.add(effect).add(run.operationAt(effect)?.from ?? effect);
   }
+  // if no message explains the failure of a client, its last exchanges show what it was doing instead
+  const lane = run.events[run.keyEvents.at(-1)]?.lane;
+  if (run.lanes[lane]?.role === 'client' && !run.keyEvents.some((event) => run.events[event].message !== undefined)) {
+    const last = run.messages.filter((message) => [message.from, message.to].includes(lane) && message.event !== undefined).slice(-MAX_EFFECTS);
+    last.flatMap((message) => [message.event, ...(message.handlingEvents ?? [])]).forEach((event) => chain.add(event));
+  }
   if (chain.size > 0 && run.events.at(-1).kind === 'end') chain.add(run.events.length - 1);
   return chain;
 }

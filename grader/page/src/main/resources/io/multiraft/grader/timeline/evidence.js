@@ -85,6 +85,7 @@ export function logComparison(run, heading, index) {
   if (!segments.length) return undefined;
   const differs = (/** @type {number} */ at) => new Set(logs.map((log) => termAt(log, at) ?? '?').filter((term) => term !== '?')).size > 1;
   const firstDifference = Math.min(...segments.map(({ from }) => from).filter(differs));
+  if (firstDifference === Infinity && valuesOfType(heading, 'bucket').length) return undefined; // equal logs say nothing about a bucket
   const end = Math.max(...segments.map(({ to }) => to));
   const focus = Math.min(named[0] ?? firstDifference, end);
   const first = Math.max(1, Math.min(focus - COMPARED_ENTRIES / 2, end - COMPARED_ENTRIES + 1));
@@ -170,7 +171,7 @@ export function scriptedLogs(run, heading, index) {
       return html('td', {}, !has ? '' : entry.index <= lastApplied ? '●' : '○');
     });
     const term = html('td', { class: 'entry', style: `--term:${Number(entry.term) % 8}` }, entry.term);
-    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), term, html('td', { class: 'command' }, entry.command), ...cells);
+    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), term, html('td', { class: 'command', title: entry.command }, html('div', {}, entry.command)), ...cells);
   });
   const head = html('tr', {}, ...[say('index'), say('term'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)));
   return html('section', { class: 'evidence entries' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('entries-legend')));

@@ -172,11 +172,11 @@ export class Run {
 
   /** What an event did, in a few words; empty if nothing of interest. */
   outcome(index) {
-    const { marks = [], prints = [], kind } = this.events[index];
+    const { marks = [], prints = [], applied = [], kind } = this.events[index];
     const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).map((message) =>
       say(message.reply ? 'replies-to' : 'sends-to', { message: message.method, receiver: this.nameOf(message.to), content: message.text ?? '' }),
     );
-    return [...marks.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
+    return [...marks.map((mark) => (mark.kind === 'apply' && applied.length === 1 && this.keyEvents.includes(index) ? mark.text + applied[0].replace(/^\d+/, '') : mark.text)), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
   }
 
   /** The client operation that begins or ends with an event. */

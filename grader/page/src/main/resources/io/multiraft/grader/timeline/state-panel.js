@@ -111,7 +111,7 @@ export function showEvent(panel, run, index, select) {
   const link = (text, target) =>
     html('button', { disabled: target === undefined ? '' : undefined, onclick: () => select(target) }, text);
   panel.replaceChildren(
-    html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) })),
+    html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) || run.outcome(index) })),
     html('p', { class: 'when' }, say('when', { time: run.timeText(event.time), event: event.number })),
     html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before'), run.neighbour(index, -1)), link(say('next'), run.neighbour(index, 1))),
     ...[

@@ -47,7 +47,7 @@ export function variableSection(run, index, node) {
   const row = (/** @type {string} */ name) => {
     const [old, value] = [before.get(name), after.get(name)];
     const content = isChanged(name) ? [old && html('del', {}, old), old && value && ' → ', value && html('ins', {}, value)] : [value];
-    return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, name.slice(objectOf(name).length + 1)), html('td', {}, ...content));
+    return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, ...name.slice(objectOf(name).length + 1).split(/(?=[.[])/).flatMap((part) => [part, html('wbr')])), html('td', {}, ...content));
   };
   const tables = [...new Set(names.map(objectOf))].flatMap((object) => [
     html('h3', {}, say('variables', { object, node })),

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.engine.JupiterTestEngine;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -172,9 +173,11 @@ final class TestRunner {
         metrics = session.metrics();
         TestMethod test = request.test();
         LauncherDiscoveryRequest discovery = LauncherDiscoveryRequestBuilder.request()
-                // without it, JUnit prints a remark on the @Order of a test class into the trace
+                // without it, JUnit prints a remark on the @Order of a test class or method into the trace
                 .configurationParameter(
                         ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, ClassOrderer.OrderAnnotation.class.getName())
+                .configurationParameter(
+                        MethodOrderer.DEFAULT_ORDER_PROPERTY_NAME, MethodOrderer.OrderAnnotation.class.getName())
                 .selectors(DiscoverySelectors.selectMethod(
                         Scenarios.loaderOf(test.scenarioClasses()), test.className(), test.name(), test.trialClass()))
                 .build();
