@@ -77,7 +77,7 @@ final class ReplayCommand extends Subcommand {
         Grading grading = new Grading(LabHome.path(), choice, input.seed(), jobs, (completed, total, events) -> {});
         try (TemporaryFolder folder = new TemporaryFolder("lab-replay")) {
             Path trace = folder.path().resolve("run.trace.txt");
-            RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions());
+            RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions(), html != null);
             print(testCase, input.seed(), trace, outcome);
             if (html != null) {
                 writePage(grading, testCase, outcome, trace);

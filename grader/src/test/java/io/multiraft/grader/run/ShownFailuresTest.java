@@ -13,7 +13,6 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.publish.PublishedReference;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
@@ -25,6 +24,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +58,8 @@ class ShownFailuresTest {
                         RunFixture.test(test).method(),
                         new CompiledLayers(Map.of()),
                         new RunInput.Seed(1),
-                        trace.toString()));
+                        trace.toString(),
+                        0));
         return Json.parse(FileAccess.read(FailureReporter.timelineFileFor(trace)), JsonNode.class);
     }
 
@@ -97,9 +99,16 @@ class ShownFailuresTest {
 
     @Test
     void aPublishedReferenceShowsNoFields() throws IOException {
-        Files.write(
-                Files.createDirectory(home.resolve(ReferenceJar.FOLDER)).resolve(ReferenceJar.fileName("lab2")),
-                PublishedReference.jar(PatchFixture.home(), "lab2"));
+        Path classes = Path.of(new LayerCompiler(PatchFixture.home())
+                .compile(ImplementationChoice.all("reference"), Layer.KV)
+                .folder());
+        Path jar = Files.createDirectory(home.resolve(ReferenceJar.FOLDER)).resolve(ReferenceJar.fileName("lab2"));
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+            for (Map.Entry<String, byte[]> file : FileAccess.readAll(classes).entrySet()) {
+                out.putNextEntry(new ZipEntry(file.getKey()));
+                out.write(file.getValue());
+            }
+        }
         JsonNode timeline = timelineOf(
                 SERVICE_TEST,
                 new Implementations(

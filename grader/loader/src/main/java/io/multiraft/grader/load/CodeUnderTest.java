@@ -31,7 +31,8 @@ public final class CodeUnderTest {
         String name = type.getName();
         return name.startsWith("io.multiraft.")
                 && !name.startsWith("io.multiraft.grader.")
-                && !CLASSES.matcher(name).matches();
+                && !name.startsWith("io.multiraft.lab")
+                && !name.startsWith(SourceTree.REFERENCE_PACKAGES);
     }
 
     /** The innermost frame that belongs to code under test. */

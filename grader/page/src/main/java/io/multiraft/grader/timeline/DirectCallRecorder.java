@@ -22,7 +22,7 @@ final class DirectCallRecorder {
     private static final int MAX_CALLS = 200;
 
     /** Later calls are described only if they are among the last ones, and only the very last one has variables. */
-    private static final int MAX_TRACED_CALLS = 5_000;
+    private static final int MAX_TRACED_CALLS = 1_000;
 
     private static final int MAX_LENGTH = 20_000;
 

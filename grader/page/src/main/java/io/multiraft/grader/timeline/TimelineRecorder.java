@@ -33,7 +33,7 @@ public final class TimelineRecorder implements RunRecorder {
     private long traceChars;
     private TraceRecord lastLine;
     private int simulationCount;
-    private boolean showsVariables = true;
+    private long variablesFromEvent = Long.MAX_VALUE;
     private final DirectCallRecorder directCalls;
 
     /** Whether the test has last called the code directly, and not in a simulation. */
@@ -42,17 +42,18 @@ public final class TimelineRecorder implements RunRecorder {
     /** Creates a recorder. {@code trace} receives the lines of the trace. */
     public TimelineRecorder(RunRecorder trace) {
         this.trace = trace;
-        this.directCalls = new DirectCallRecorder(trace, this::readVariables);
+        this.directCalls = new DirectCallRecorder(
+                trace, objects -> variablesFromEvent == Long.MAX_VALUE ? Map.of() : Variables.of(objects));
     }
 
-    /** Lets this recorder read no fields, because no page is made of its timeline. */
-    public TimelineRecorder withoutVariables() {
-        showsVariables = false;
+    /** Lets this recorder read the {@link Variables}, beginning with the event that has this number. */
+    public TimelineRecorder withVariablesFrom(long event) {
+        variablesFromEvent = event;
         return this;
     }
 
-    private Map<String, String> readVariables(List<Object> objects) {
-        return showsVariables ? Variables.of(objects) : Map.of();
+    private Map<String, String> readVariables(List<Object> objects, long event) {
+        return event >= variablesFromEvent ? Variables.of(objects) : Map.of();
     }
 
     @Override
@@ -83,7 +84,7 @@ public final class TimelineRecorder implements RunRecorder {
     public void onStart(Simulation simulation) {
         simulationCount++;
         traceChars = 0;
-        lastSimulation = new SimulationRecorder(simulation, this::readVariables);
+        lastSimulation = new SimulationRecorder(simulation, objects -> readVariables(objects, simulation.eventCount()));
         isDirect = false;
     }
 

@@ -3,7 +3,12 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.MapMaker;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.multiraft.config.Config;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.raft.RaftConfig;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -50,6 +55,9 @@ public final class Variables {
             }
         }
     };
+
+    /** The lines of immutable values, by identity. Most of them, such as log entries, are read at every event. */
+    private static final Map<Object, String> LINES = new MapMaker().weakKeys().makeMap();
 
     private final Predicate<Class<?>> isShown;
     private final Map<String, String> rows = new LinkedHashMap<>();
@@ -179,6 +187,17 @@ public final class Variables {
     }
 
     private String line(Object value, Field field) {
+        boolean isImmutable = value instanceof MessageLite
+                || value instanceof ByteString
+                || value instanceof Config
+                || value instanceof RaftConfig
+                || (value != null
+                        && isGivenRecord(value.getClass())
+                        && value.getClass().getName().endsWith("Options"));
+        return isImmutable ? LINES.computeIfAbsent(value, key -> newLine(value, field)) : newLine(value, field);
+    }
+
+    private String newLine(Object value, Field field) {
         StringBuilder line = new StringBuilder();
         append(line, value, field, 0);
         return Ascii.truncate(line, MAX_LENGTH, MORE);

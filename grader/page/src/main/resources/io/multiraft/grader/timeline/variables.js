@@ -37,10 +37,11 @@ function variablesBefore(run, lane, end) {
 export function variableSection(run, index, node) {
   const { lane, kind } = run.events[index];
   const after = variablesBefore(run, lane, index + 1);
-  if (!after.size || kind === 'fault') return undefined;
+  if (kind === 'fault') return undefined;
+  if (!after.size) return kind !== 'direct' && run.events.some((event) => event.lane === lane && event.variables) ? html('p', { class: 'when' }, say('no-fields-yet')) : undefined;
   const before = variablesBefore(run, lane, index);
   const isChanged = (/** @type {string} */ name) => before.size > 0 && before.get(name) !== after.get(name);
-  const changesLater = new Set(run.events.filter((event) => event.lane === lane && event.kind !== 'start').flatMap((event) => Object.keys(event.variables ?? {})));
+  const changesLater = new Set(run.events.filter((event) => event.lane === lane && event.variables).slice(1).flatMap((event) => Object.keys(event.variables ?? {})));
   const rank = (/** @type {string} */ name) => (isChanged(name) ? 0 : changesLater.has(name) ? 1 : 2 + (after.get(name) ?? '').length);
   const names = [...new Set([...after.keys(), ...before.keys()])].sort((a, b) => rank(a) - rank(b) || byName(a, b));
   const objectOf = (/** @type {string} */ name) => name.split('.')[0];

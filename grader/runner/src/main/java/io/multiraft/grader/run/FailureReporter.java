@@ -34,6 +34,9 @@ final class FailureReporter {
     /** After traces of this total size, no more are written, so that code under test cannot fill the disk. */
     private static final long MAX_TRACE_BYTES = 200L << 20;
 
+    /** Reading fields takes longer than simulating, so a grading does it only for the last events of a long run. */
+    private static final long EVENTS_WITH_FIELDS = 600;
+
     private final AtomicLong traceBytes = new AtomicLong();
     private final Path home;
     private final ImplementationChoice requested;
@@ -91,7 +94,7 @@ final class FailureReporter {
         Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
         Path page = folder.resolve(name + ".html");
-        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, input, trace);
+        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, shrunk.run(), trace);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Text original = Text.of("run.original-schedule", relativePath(originalFile));
@@ -227,12 +230,13 @@ final class FailureReporter {
     }
 
     /** Repeats the run and writes its trace. Returns false if the trace is incomplete, because the process ended. */
-    private boolean writeTrace(PlannedTest planned, RunInput input, Path file) {
+    private boolean writeTrace(PlannedTest planned, RunOutcome.LastRun run, Path file) {
         RunRequest request = new RunRequest.TracedRun(
                 planned.test().method(),
                 planned.classes(),
-                input,
-                file.toAbsolutePath().toString());
+                run.input(),
+                file.toAbsolutePath().toString(),
+                run.events() - EVENTS_WITH_FIELDS);
         return workers.execute(request).totals().runs() > 0;
     }
 

@@ -313,7 +313,8 @@ public final class Grading {
      *
      * @param jvmOptions options of the process that runs the code under test
      */
-    public RunOutcome replay(TestCase test, RunInput input, Path traceFile, List<String> jvmOptions) {
+    public RunOutcome replay(
+            TestCase test, RunInput input, Path traceFile, List<String> jvmOptions, boolean isForPage) {
         traceFile.toAbsolutePath().getParent().toFile().mkdirs();
         PlannedTest planned = planner.plan(test);
         if (planned.outcomeWithoutRun().isPresent()) {
@@ -325,7 +326,8 @@ public final class Grading {
                     test.method(),
                     planned.classes(),
                     input,
-                    traceFile.toAbsolutePath().toString()));
+                    traceFile.toAbsolutePath().toString(),
+                    isForPage ? 0 : Long.MAX_VALUE));
         }
     }
 

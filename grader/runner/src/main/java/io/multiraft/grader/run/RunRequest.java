@@ -39,8 +39,14 @@ public sealed interface RunRequest {
     /** One run. */
     record SingleRun(TestMethod test, CompiledLayers classes, RunInput input) implements RunRequest {}
 
-    /** One run whose trace is written to {@code traceFile}. */
-    record TracedRun(TestMethod test, CompiledLayers classes, RunInput input, String traceFile) implements RunRequest {}
+    /** One run whose trace is written to {@code traceFile}. Fields are read from event {@code fieldsFromEvent} on. */
+    record TracedRun(TestMethod test, CompiledLayers classes, RunInput input, String traceFile, long fieldsFromEvent)
+            implements RunRequest {
+        /** A run in which no fields are read. */
+        public TracedRun(TestMethod test, CompiledLayers classes, RunInput input, String traceFile) {
+            this(test, classes, input, traceFile, Long.MAX_VALUE);
+        }
+    }
 
     /** A search for the smallest schedule that fails in the same way as {@code schedule}. */
     record Shrinking(TestMethod test, CompiledLayers classes, Schedule schedule) implements RunRequest {}

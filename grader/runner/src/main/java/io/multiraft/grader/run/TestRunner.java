@@ -134,7 +134,7 @@ final class TestRunner {
         try (TraceWriter trace = new TraceWriter(Files.newOutputStream(file))) {
             return executeTraced(
                     request,
-                    new TimelineRecorder(trace::write),
+                    new TimelineRecorder(trace::write).withVariablesFrom(request.fieldsFromEvent()),
                     timeline -> TimelinePage.writeData(FailureReporter.timelineFileFor(file), timeline));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -144,7 +144,7 @@ final class TestRunner {
     /** Does the same as {@link #execute}, but writes no files. */
     RunOutcome executeWithoutFiles(RunRequest request) {
         return request instanceof RunRequest.TracedRun traced
-                ? executeTraced(traced, new TimelineRecorder(line -> {}).withoutVariables(), timeline -> {})
+                ? executeTraced(traced, new TimelineRecorder(line -> {}), timeline -> {})
                 : execute(request);
     }
 
