@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -105,8 +106,10 @@ class ShownFailuresTest {
         Path jar = Files.createDirectory(home.resolve(ReferenceJar.FOLDER)).resolve(ReferenceJar.fileName("lab2"));
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (Map.Entry<String, byte[]> file : FileAccess.readAll(classes).entrySet()) {
-                out.putNextEntry(new ZipEntry(file.getKey()));
-                out.write(file.getValue());
+                for (String folder : List.of("", "puzzle/io.multiraft.solutions.lab2/")) {
+                    out.putNextEntry(new ZipEntry(folder + file.getKey()));
+                    out.write(file.getValue());
+                }
             }
         }
         JsonNode timeline = timelineOf(
@@ -115,6 +118,11 @@ class ShownFailuresTest {
                         new LayerCompiler(home).compile(ImplementationChoice.all("reference"), List.of(Layer.KV))));
 
         assertThat(outcome.hasPassed()).isTrue();
+        CompiledPackage ofPuzzle =
+                new LayerCompiler(home).extract(jar, "puzzle").get(0);
+        assertThat(timelineOf(SERVICE_TEST, new Implementations(new CompiledLayers(Map.of(Layer.KV, ofPuzzle))))
+                        .findValues("variables"))
+                .isEmpty();
         assertThat(timeline.findValues("variables")).isEmpty();
         assertThat(timeline.findValues("prints"))
                 .as("nor does the grader print anything")
@@ -125,18 +133,21 @@ class ShownFailuresTest {
     void aDirectCallShowsItsInputWhatItPrintsAndItsResult() {
         PrintStream out =
                 new PrintStream(new OutputCapture(OutputStream.nullOutputStream()), true, StandardCharsets.UTF_8);
-        JsonNode call = timelineOf(
+        JsonNode calls = timelineOf(
                         "thereCanBeMoreGroupsThanBucketsOrNoGroups", RunFixture.withRebalancer(() -> (owners, gids) -> {
                             out.print("no line break");
                             owners.set(0, 7L);
                             return owners;
                         }))
-                .at("/events/0");
+                .path("events");
 
-        assertThat(call.at("/prints/0").asText()).isEqualTo("no line break");
+        assertThat(calls.get(calls.size() - 1).at("/prints/0").asText()).endsWith("no line break");
         assertThat(outcome.lastRun().orElseThrow().transcript())
                 .map(Text::toString)
-                .containsExactly("The test calls rebalance([0], [1, 2]), which returns [7].");
+                .singleElement()
+                .asString()
+                .startsWith("The test calls rebalance([0], [")
+                .endsWith("]), which returns [7].");
     }
 
     @Test

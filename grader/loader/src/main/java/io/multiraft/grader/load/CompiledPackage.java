@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import java.io.File;
+
 /**
  * The compiled classes of one lab of one implementation; they may contain several {@link Layer}s.
  *
@@ -16,6 +18,6 @@ public record CompiledPackage(String folder, String packageName) {
     }
 
     boolean wasPublished() {
-        return folder.endsWith(PUBLISHED);
+        return (folder + File.separator).contains(PUBLISHED + File.separator); // puzzles are in subfolders
     }
 }

@@ -186,7 +186,9 @@ public final class LayerCompiler {
     public List<CompiledPackage> extract(Path file, String folder) {
         ReferenceJar jar = new ReferenceJar(file, folder.replace('/', '.'));
         Path root = Path.of(
-                cached(jar.packageName(), jar.hash(), jar::extractClasses).folder(), folder);
+                cached(jar.packageName(), jar.hash() + CompiledPackage.PUBLISHED, jar::extractClasses)
+                        .folder(),
+                folder);
         return (Files.isDirectory(root) ? FileAccess.list(root) : List.<Path>of())
                 .stream()
                         .map(classes -> new CompiledPackage(
