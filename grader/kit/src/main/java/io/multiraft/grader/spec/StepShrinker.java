@@ -21,11 +21,11 @@ final class StepShrinker<S> {
     /** Limits the time for shrinking to about a second. */
     private static final long MAX_EVENTS = 200_000;
 
-    /** What a sentence costs if there is no simulation that counts events. */
-    private static final long EVENTS_PER_SENTENCE = 10;
+    /** What a sentence costs in addition to the events that a simulation counts. */
+    private static final long EVENTS_PER_SENTENCE = 3;
 
     /** What it costs to set up a test. */
-    private static final long EVENTS_PER_EXECUTION = 200;
+    private static final long EVENTS_PER_EXECUTION = 150;
 
     /** With more steps, there are too many pairs to try. */
     private static final int MAX_STEPS_FOR_PAIRS = 12;
@@ -103,9 +103,8 @@ final class StepShrinker<S> {
         TestExecution<S> execution = executor.apply(candidate);
         ModelBasedTest<S> test = execution.test();
         events += EVENTS_PER_EXECUTION
-                + test.simulation()
-                        .map(Simulation::eventCount)
-                        .orElse(test.sentences().size() * EVENTS_PER_SENTENCE);
+                + test.simulation().map(Simulation::eventCount).orElse(0L)
+                + test.sentences().size() * EVENTS_PER_SENTENCE;
         boolean isAccepted = execution.failsLike(smallest) && isBetter.test(execution);
         if (isAccepted) {
             smallest = execution;

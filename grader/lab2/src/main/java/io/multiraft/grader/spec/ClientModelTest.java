@@ -147,6 +147,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     protected Folding folding() {
         return Folding.NONE
                 .withResults("kv-spec.client-sends", "kv-spec.client-reports")
+                .withIntroductions("kv-spec.config-servers-recover")
                 .withRepetitive("kv-spec.client-sends", "kv-spec.client-gets", "kv-spec.server-replies");
     }
 

@@ -182,25 +182,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
 
     @Override
     protected Folding folding() {
-        return Folding.NONE
-                .withResults(
-                        "shard-spec.replies",
-                        "shard-spec.replies-with",
-                        "shard-spec.replies-to-client",
-                        "shard-spec.neighbour-adopts")
-                .withIntroductions(
-                        "shard-spec.request-again",
-                        "shard-spec.config-without-moves",
-                        "shard-spec.final-checks",
-                        "shard-spec.silent-final-checks",
-                        "spec.time-passed")
-                .withRepetitive(
-                        "shard-spec.neighbour-pulls",
-                        "shard-spec.neighbour-deletes",
-                        "shard-spec.neighbour-replies",
-                        "shard-spec.neighbour-pushes")
-                .withEventsOfOneBucket(
-                        "shard-spec.neighbour-pulls", "shard-spec.neighbour-replies", "shard-spec.neighbour-pushes");
+        return ShardFolding.of(profile);
     }
 
     @Override
