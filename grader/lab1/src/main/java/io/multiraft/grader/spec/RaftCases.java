@@ -44,7 +44,7 @@ final class RaftCases {
         return Cases.ofRun(CASES.get(profile), profile == RaftTestProfile.READS ? RUNS : 4 * RUNS, seed);
     }
 
-    /** Only the steps compact the log and propose commands. */
+    /** Only the steps compact the log and propose commands. The peers reply slowly, so they send conflict hints. */
     static Situation situation(RaftTestProfile profile, long seed) {
         return profile.dimensions()
                 .draw(seed)
@@ -52,6 +52,7 @@ final class RaftCases {
                 .with(RaftDimensions.HEARTBEAT_MILLIS, 50)
                 .with(RaftDimensions.COMMAND_BYTES, 0)
                 .with(RaftDimensions.CALLBACKS, false)
+                .with(RaftDimensions.HINTS, true)
                 .with(RaftDimensions.ENTRIES_PER_COMPACTION, 0);
     }
 

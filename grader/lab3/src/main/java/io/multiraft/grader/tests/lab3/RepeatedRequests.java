@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 final class RepeatedRequests {
     private static final int BUCKETS = 2;
 
+    /** Any so many consecutive runs share the requests among them. */
+    private static final int RUNS = 4;
+
     /** Each of these is valid in some of the versions that they create, and invalid in others. */
     private static final List<ConfigCommand> CHANGES = List.of(
             join(1, "a"),
@@ -43,7 +46,9 @@ final class RepeatedRequests {
     static void check(ConfigTrial trial) {
         for (int missed = 1; missed <= 2; missed++) {
             for (int known = 0; known + missed <= CHANGES.size(); known++) {
-                for (Request request : requests(known)) {
+                List<Request> requests = requests(known);
+                for (int i = Math.floorMod(trial.seed(), RUNS); i < requests.size(); i += RUNS) {
+                    Request request = requests.get(i);
                     List<ConfigCommand> log = CHANGES.subList(0, known + missed);
                     check(trial, request, log, known, /* bySnapshot= */ true);
                     check(trial, request, log, known, /* bySnapshot= */ false);
