@@ -184,5 +184,7 @@ export function drawFields(nodes, before) {
     const events = [{ kind: 'start', variables: old }, { kind: 'start', variables: { ...removed, ...fields } }];
     return variableSection({ events }, 1, name) ?? [];
   });
+  const isChanged = (/** @type {HTMLElement} */ table) => Number(Boolean(table.querySelector('.changed')));
+  tables.sort((one, other) => isChanged(other) - isChanged(one));
   redraw('fields', html('p', { class: 'faint' }, say(tables.length ? 'fields-help' : 'no-fields')), ...tables);
 }

@@ -17,6 +17,7 @@ import io.multiraft.grader.timeline.Variables;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** One execution of a run, action by action. To undo an action, a new one performs all actions before it. */
@@ -181,14 +182,17 @@ final class Exploration {
         return simulation;
     }
 
-    Position position() {
+    /** Reading the fields takes longer than most actions. */
+    Position position(boolean withFields) {
         if (control == null) {
             return Position.of(end);
         }
         List<Position.Message> messages = traffic.messages();
         return new Position(
                 List.copyOf(steps),
-                simulation.nodes().stream().map(this::describe).toList(),
+                simulation.nodes().stream()
+                        .map(node -> describe(node, withFields))
+                        .toList(),
                 messages,
                 control.inFlight().size() - messages.size(),
                 end,
@@ -202,7 +206,7 @@ final class Exploration {
                 HexFormat.of().toHexDigits(simulation.traceHash()));
     }
 
-    private Position.Node describe(SimNode node) {
+    private Position.Node describe(SimNode node, boolean withFields) {
         return new Position.Node(
                 node.toString(),
                 Nodes.isServer(node),
@@ -215,7 +219,7 @@ final class Exploration {
                         .map(SimNode::toString)
                         .toList(),
                 journal.state().of(node),
-                Variables.of(node.objectsUnderTest()),
+                withFields ? Variables.of(node.objectsUnderTest()) : Map.of(),
                 control.timers().stream()
                         .filter(timer -> timer.node().equals(node))
                         .map(timer -> new Position.Timer(

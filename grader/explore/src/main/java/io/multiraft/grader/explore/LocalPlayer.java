@@ -45,7 +45,7 @@ public final class LocalPlayer implements Player {
             current.begin();
         }
         run.actions().stream().skip(performed).forEach(current::perform);
-        return current.position();
+        return current.position(/* withFields= */ true);
     }
 
     /** Answers each line of the standard input, until that ends. */

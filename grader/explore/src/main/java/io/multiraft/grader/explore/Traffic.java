@@ -171,7 +171,7 @@ final class Traffic {
         long changes = journal.changeCount();
         repeat(() -> (millis.isPresent() || journal.changeCount() == changes)
                 && (deliverNext(message -> true) || fireNext(deadline)));
-        if (journal.changeCount() == changes) {
+        if (journal.changeCount() == changes && !hasEnded.getAsBoolean()) {
             journal.note(Text.format("explore.nothing-changes"));
         }
     }

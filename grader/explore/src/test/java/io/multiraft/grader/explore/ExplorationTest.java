@@ -12,6 +12,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ExplorationTest {
     private static final CompiledLayers REFERENCE =
             new LayerCompiler(LabHome.path()).compile(ImplementationChoice.all("reference"), List.of(Layer.values()));
+    private static final Implementations CODE = new Implementations(REFERENCE);
     private static final Player PLAYER = new LocalPlayer();
 
     private static Position play(String lines) {
@@ -98,6 +100,7 @@ class ExplorationTest {
     @EnumSource
     void anUndoLeadsToTheSamePosition(SystemKind system) {
         RunFile run = randomRun(system, 1, 30);
+        IntStream.range(0, 10).forEach(tenth -> play(run.first(3 * tenth)));
         Position stepByStep = play(run);
 
         play(run.with("run 100"));
@@ -123,12 +126,18 @@ class ExplorationTest {
         SimRandom random = SimRandom.of(seed, 1);
         RunFile run = RunFile.of(
                 system, pick(random, List.of(1, 2, 3, 3, system == SystemKind.SHARDED ? 1 : 5)), seed % 3 == 0);
-        for (Position position = play(run); run.actions().size() < length; ) {
-            run = run.with(randomAction(position, random));
-            position = play(run);
-            assertThat(position.end()).as(run::text).isNull();
+        Exploration exploration = new Exploration(Start.of(REFERENCE, run), CODE);
+        exploration.begin();
+        run.actions().forEach(exploration::perform);
+        StringBuilder text = new StringBuilder(run.text());
+        for (Position position = exploration.position(false); position.steps().size() < length; ) {
+            String action = randomAction(position, random);
+            text.append(action).append('\n');
+            exploration.perform(Line.parse(1, action).orElseThrow());
+            position = exploration.position(false);
+            assertThat(position.end()).as(text::toString).isNull();
         }
-        return run;
+        return new RunFile(text.toString());
     }
 
     private static String randomAction(Position position, SimRandom random) {

@@ -42,6 +42,7 @@ import java.util.stream.Collectors;
  */
 public final class RunSession {
     private static final long AFTER_ALL_EVENTS = 999_999_999;
+    private static final long MAX_EVENTS_BACK = 256;
 
     private final Path home;
     private final ImplementationChoice choice;
@@ -227,18 +228,29 @@ public final class RunSession {
         return view();
     }
 
-    /** Continues the randomized run before its last event. */
+    /** Continues the randomized run before its last event, and before a faulty message that only waits for a disk. */
     public RunView forkBeforeEnd() {
-        return forkAt(Math.max(0, forkAt(AFTER_ALL_EVENTS).position().events() - 1));
+        long event = Math.max(0, forkAt(AFTER_ALL_EVENTS).position().events() - 1);
+        for (long back = 1; event > 0 && back <= MAX_EVENTS_BACK && failsByItself(event); back *= 2) {
+            event = Math.max(0, event - back);
+        }
+        return forkAt(event);
+    }
+
+    /** Like each action, {@code heal} first lets the disks sync. */
+    private boolean failsByItself(long event) {
+        return view(RunFile.fromEvent(event).with("heal"), 1).problem() != null;
     }
 
     /** Saves the run without the actions that are undone, and says where. */
     public Text save() {
         int actions = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
         Optional<Path> copy = open.with(open.run().first(actions)).save();
+        String implementation = choice.defaultImplementation();
+        String option = puzzle().isPresent() || implementation.equals("mine") ? "" : " --impl " + implementation;
         Object file = open.file().startsWith(home) ? FileAccess.relativePath(home, open.file()) : open.file();
         return Text.sentences(
-                Text.of("explore.saved", file),
+                Text.of("explore.saved", file + option),
                 copy.map(path -> Text.of("explore.kept", path.getFileName())).orElse(Text.EMPTY));
     }
 }
