@@ -8,7 +8,6 @@ import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.harness.ResultText;
-import io.multiraft.grader.sim.Describer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.SimNode;
@@ -18,7 +17,6 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveState;
-import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.shard.rpc.BucketState;
@@ -39,24 +37,6 @@ final class Journal implements RunRecorder {
     private static final int MAX_EFFECTS = 40;
     private static final int MAX_HISTORY = 4;
 
-    /** Nobody reads the trace, and its words would take most of the time of a run. */
-    private static final Describer NO_WORDS = new Describer() {
-        @Override
-        public String message(Message message) {
-            return "";
-        }
-
-        @Override
-        public String command(Address node, ByteString command) {
-            return "";
-        }
-
-        @Override
-        public String key(ByteString key) {
-            return "";
-        }
-    };
-
     private final LiveState state = new LiveState();
     private final ProtocolText protocol = new ProtocolText(Language.current());
     private final Map<SimNode, NavigableMap<Long, ByteString>> applied = new HashMap<>();
@@ -69,7 +49,7 @@ final class Journal implements RunRecorder {
 
     void follow(Simulation followed) {
         simulation = followed;
-        simulation.recordTo(this, NO_WORDS);
+        simulation.recordEventsTo(this);
     }
 
     @Override

@@ -188,7 +188,8 @@ class ExplorationTest {
         OpenRun open = new OpenRun(Path.of("unused.run"), randomRun(system, 5, 200), Optional.empty());
         try (PlayerProcess player = new PlayerProcess(List.of())) {
             RunSession session = new RunSession(LabHome.path(), ImplementationChoice.all("reference"), player, open);
-            session.view();
+            // as on the page, the run grows step by step
+            IntStream.rangeClosed(0, 200).forEach(session::goTo);
             long[] actions = new long[11];
             long[] undos = new long[actions.length];
             for (int i = 0; i < actions.length; i++) {

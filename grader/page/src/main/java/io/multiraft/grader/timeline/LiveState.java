@@ -9,12 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** What the failure page knows about servers, for a run that is still going on. It keeps no events. */
 public final class LiveState {
     private final Map<SimNode, NodeState> nodes = new HashMap<>();
-    private final Map<SimNode, Map<String, Object>> values = new HashMap<>();
 
     /** Notes that a node has handled an event. Returns what it did, in the reader's language. */
     public List<String> update(SimNode node, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
@@ -25,14 +23,13 @@ public final class LiveState {
             event.kind = "start";
             state.onStart();
         }
-        state.update(event, cause, effects, nowMicros);
-        values.computeIfAbsent(node, key -> new HashMap<>()).putAll(event.state);
+        state.observe(event, cause, effects, nowMicros);
         return event.marks.stream().map(Timeline.Mark::text).toList();
     }
 
     /** The role, the term, the log and so on, after the node's last event; nothing for a client. */
     public Map<String, Object> of(SimNode node) {
-        return new TreeMap<>(values.getOrDefault(node, Map.of()));
+        return nodes.containsKey(node) ? nodes.get(node).current() : Map.of();
     }
 
     /** The buckets of a server of lab 4; none for other nodes. */

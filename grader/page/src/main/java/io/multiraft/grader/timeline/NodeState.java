@@ -100,6 +100,12 @@ final class NodeState {
 
     /** Updates the state, and adds to {@code event} what has changed. */
     void update(Event event, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
+        observe(event, cause, effects, nowMicros);
+        addChangedState(event);
+    }
+
+    /** Updates the state, and marks {@code event} with what the node has done. */
+    void observe(Event event, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
         StatusReply before = status;
         status = status == null ? null : queryStatus(nowMicros);
         for (NodeEffect effect : effects) {
@@ -136,7 +142,12 @@ final class NodeState {
         if (mayChangeBuckets) {
             queryShardStatus(event, nowMicros);
         }
-        addChangedState(event);
+    }
+
+    /** The whole state, with the keys of {@link Event#state}. */
+    Map<String, Object> current() {
+        addChangedState(new Event());
+        return new TreeMap<>(reportedState);
     }
 
     // ---- what the server says about itself ------------------------------------------------------------------------

@@ -74,6 +74,7 @@ public final class Simulation {
     private final FaultInjector faults = new FaultInjector(this);
 
     private RunRecorder recorder;
+    private boolean hasFullTrace;
     private Describer describer = Describer.SIZES_ONLY;
 
     /** The node whose code is running; null if there is none. */
@@ -330,6 +331,8 @@ public final class Simulation {
     private Batch handle(SimNode node, SimNode.MailboxEntry entry, Batch batch) {
         if (recorder != null) {
             recorder.beforeHandler(node, entry.event(), entry.message());
+        }
+        if (hasFullTrace) {
             String event = entry.message() == null ? entry.event().summary() : text(entry.message());
             boolean isLate = entry.message() != null && isIgnored(entry.message());
             record(node.address(), "handles", isLate ? Text.english("sim.after-deadline", event) : event);
@@ -396,13 +399,13 @@ public final class Simulation {
         } else if (effect instanceof NodeEffect.Write write) {
             batch.hasDurableWrites |= write.durability() == Durability.DURABLE;
             batch.hasRelaxedWrites |= write.durability() == Durability.RELAXED;
-            if (recorder != null) {
+            if (hasFullTrace) {
                 record(node.address(), "writes", WriteText.of(write, describer));
             }
         } else if (effect instanceof NodeEffect.Call call && call.beforeFsync()) {
             batch.callsBeforeFsync.add(call);
         } else if (effect instanceof NodeEffect.Traced traced) {
-            if (recorder != null) {
+            if (hasFullTrace) {
                 record(node, traced.event());
             }
         } else {
@@ -515,7 +518,7 @@ public final class Simulation {
         if (effect instanceof NodeEffect.Applied applied) {
             hash.add(applied.index());
             hash.add(applied.command());
-            if (recorder != null) {
+            if (hasFullTrace) {
                 record(
                         node.address(),
                         "applies",
@@ -524,7 +527,7 @@ public final class Simulation {
             }
         } else if (effect instanceof NodeEffect.Report report) {
             hash.add(report.number());
-            if (recorder != null) {
+            if (hasFullTrace) {
                 record(node.address(), report.kind(), Long.toString(report.number()));
             }
         }
@@ -589,6 +592,8 @@ public final class Simulation {
         message.setSentEvent(eventCount);
         if (recorder != null) {
             recorder.onSend(message);
+        }
+        if (hasFullTrace) {
             record(message.from(), "sends", text(message));
         }
     }
@@ -767,8 +772,15 @@ public final class Simulation {
     /** Records the run from now on. {@code traceDescriber} describes the messages and commands in the trace. */
     public void recordTo(RunRecorder newRecorder, Describer traceDescriber) {
         recorder = newRecorder;
+        hasFullTrace = true;
         describer = traceDescriber;
         recorder.onStart(this);
+    }
+
+    /** Like {@link #recordTo}, but faster: the trace has no lines for the messages and effects of nodes. */
+    public void recordEventsTo(RunRecorder newRecorder) {
+        recordTo(newRecorder, Describer.SIZES_ONLY);
+        hasFullTrace = false;
     }
 
     /** Records a line that has been printed by the code of a node, or by other code if no node is running. */
