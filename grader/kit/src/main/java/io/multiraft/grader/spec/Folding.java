@@ -26,6 +26,8 @@ public record Folding(
     /** A story with more words is folded too, to leave room for the message. */
     private static final int MAX_WORDS = 130;
 
+    private static final String JOINED = Text.sentences().key();
+
     /** Each sentence is an event. */
     public static final Folding NONE = new Folding(Set.of(), Set.of(), Set.of(), (sentence, facts) -> false);
 
@@ -107,6 +109,9 @@ public record Folding(
     }
 
     private static Text firstSentence(Text event) {
-        return event.parts().findFirst().orElse(event);
+        // called for each sentence of each execution while shrinking, where Text.parts is too slow
+        return event.key().equals(JOINED) && !event.isEmpty()
+                ? firstSentence((Text) event.values().get(0))
+                : event;
     }
 }

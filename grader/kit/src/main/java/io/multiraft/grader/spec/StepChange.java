@@ -17,6 +17,13 @@ import java.util.stream.Stream;
 record StepChange(String component, Object from, Object to, Text phrase) {
     private static final List<Pick> PLAIN_PICKS = List.of(Pick.FIRST, new Pick(1), new Pick(2));
 
+    private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+            return List.of(type.getRecordComponents());
+        }
+    };
+
     /** The changes that make {@code step} plainer; for each component, the plainest first. */
     static List<StepChange> of(Object step) {
         List<StepChange> changes = new ArrayList<>();
@@ -81,9 +88,7 @@ record StepChange(String component, Object from, Object to, Text phrase) {
     }
 
     private static List<RecordComponent> componentsOf(Object value) {
-        return value instanceof Record && !(value instanceof Pick)
-                ? List.of(value.getClass().getRecordComponents())
-                : List.of();
+        return value instanceof Record && !(value instanceof Pick) ? COMPONENTS.get(value.getClass()) : List.of();
     }
 
     private static Object read(RecordComponent component, Object step) {

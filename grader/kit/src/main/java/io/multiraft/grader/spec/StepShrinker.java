@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Searches for the shortest and plainest input with which a {@link ModelBasedTest} fails in the same way. The number of
@@ -34,6 +33,7 @@ final class StepShrinker<S> {
     private final List<PlainValues<?>> plainValues;
     private final Set<TestInput<S>> tried = new HashSet<>();
     private TestExecution<S> smallest;
+    private int storyLength;
     private long events;
 
     StepShrinker(
@@ -41,6 +41,7 @@ final class StepShrinker<S> {
             List<PlainValues<?>> plainValues,
             Function<TestInput<S>, TestExecution<S>> executor) {
         this.smallest = failed;
+        this.storyLength = failed.story().size();
         this.plainValues = plainValues;
         this.executor = executor;
     }
@@ -91,12 +92,10 @@ final class StepShrinker<S> {
 
     /** Fewer steps can make a longer story, if the checks after the last step must then find the bug. */
     private boolean tryShorter(TestInput<S> candidate) {
-        return tryInput(
-                candidate,
-                execution -> execution.story().size() <= smallest.story().size());
+        return tryInput(candidate, storyLength);
     }
 
-    private boolean tryInput(TestInput<S> candidate, Predicate<TestExecution<S>> isBetter) {
+    private boolean tryInput(TestInput<S> candidate, int maxStoryLength) {
         if (events >= MAX_EVENTS || candidate.equals(input()) || !tried.add(candidate)) {
             return false;
         }
@@ -105,17 +104,22 @@ final class StepShrinker<S> {
         events += EVENTS_PER_EXECUTION
                 + test.simulation().map(Simulation::eventCount).orElse(0L)
                 + test.sentences().size() * EVENTS_PER_SENTENCE;
-        boolean isAccepted = execution.failsLike(smallest) && isBetter.test(execution);
-        if (isAccepted) {
-            smallest = execution;
+        if (!execution.failsLike(smallest)) {
+            return false;
         }
-        return isAccepted;
+        int length = execution.story().size();
+        if (length > maxStoryLength) {
+            return false;
+        }
+        smallest = execution;
+        storyLength = length;
+        return true;
     }
 
     private void simplifySituation() {
         for (PlainValues<?> plain : plainValues) {
             for (Situation situation : plain.plainerThan(input().situation())) {
-                if (tryInput(input().in(situation), execution -> true)
+                if (tryInput(input().in(situation), Integer.MAX_VALUE)
                         || tryShorter(input().in(situation).withAllParts())) {
                     break;
                 }
