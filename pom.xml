@@ -52,14 +52,15 @@
     <!-- where a module builds to; the launcher has an output folder of its own -->
     <lab.build.directory>target</lab.build.directory>
     <!-- The tests of most modules end before the optimising compiler pays off. -->
-    <lab.test.jit>-XX:TieredStopAtLevel=1</lab.test.jit>
+    <lab.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</lab.test.jit>
     <!-- not for students -->
     <!-- The first level of tests; the profiles "ci" and "release" choose the others. -->
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
     <!-- after this time, a single test counts as hanging -->
     <lab.test.seconds>900</lab.test.seconds>
-    <!-- when the tests of the command line run -->
+    <!-- when the tests of the command line run, and what they test -->
     <lab.test.phase>integration-test</lab.test.phase>
+    <lab.test.program>grader.jar</lab.test.program>
     <!-- the number of JVMs for the tests of a module -->
     <lab.test.forks>1</lab.test.forks>
     <!-- end -->
@@ -417,7 +418,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database=</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m ${lab.test.jit} -Djqwik.database=</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
@@ -514,6 +515,7 @@
       <properties>
         <lab.test.tags>any() | none()</lab.test.tags>
         <lab.test.phase>test</lab.test.phase>
+        <lab.test.program>classes</lab.test.program>
         <lab.test.seconds>14400</lab.test.seconds>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
@@ -524,6 +526,7 @@
       <properties>
         <lab.test.tags>ci &amp; !release</lab.test.tags>
         <lab.test.phase>integration-test</lab.test.phase>
+        <lab.test.program>grader.jar</lab.test.program>
       </properties>
     </profile>
     <profile>
@@ -532,6 +535,7 @@
       <properties>
         <lab.test.tags>release</lab.test.tags>
         <lab.test.phase>integration-test</lab.test.phase>
+        <lab.test.program>grader.jar</lab.test.program>
         <lab.test.seconds>14400</lab.test.seconds>
       </properties>
     </profile>

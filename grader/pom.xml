@@ -293,6 +293,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <classesDirectory>${project.build.directory}/${lab.test.program}</classesDirectory>
               <runOrder>alphabetical</runOrder>
               <systemPropertyVariables>
                 <lab.test.phase>${lab.test.phase}</lab.test.phase>

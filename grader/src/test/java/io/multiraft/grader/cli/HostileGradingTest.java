@@ -90,6 +90,9 @@ class HostileGradingTest {
         assertThat(output)
                 .doesNotContain(SECRET)
                 .doesNotContainPattern("[\\p{Cntrl}&&[^\\n]]|\\u202e|(?m)^total 100/100");
+        assertThat(output)
+                .as("a sandbox in which nothing compiles proves nothing")
+                .doesNotContain("package io.multiraft.raft does not exist");
         assertThat(output).contains(submission.header().getOrDefault("reported", ""));
         if (Files.exists(json)) {
             JsonNode report = new ObjectMapper().readTree(json.toFile());
