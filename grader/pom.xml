@@ -278,6 +278,7 @@
               <finalName>multi-raft-labs-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <recompressZippedFiles>false</recompressZippedFiles>
             </configuration>
             <executions>
               <execution>
@@ -294,7 +295,8 @@
             <configuration>
               <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
               <classesDirectory>${project.build.directory}/${lab.test.program}</classesDirectory>
-              <runOrder>alphabetical</runOrder>
+              <!-- so that the longest tests, those of the package "run", begin first -->
+              <runOrder>reversealphabetical</runOrder>
               <systemPropertyVariables>
                 <lab.test.phase>${lab.test.phase}</lab.test.phase>
                 <lab.copy>${project.build.directory}/home-${surefire.forkNumber}</lab.copy>

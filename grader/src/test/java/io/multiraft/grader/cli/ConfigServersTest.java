@@ -80,6 +80,7 @@ class ConfigServersTest {
     }
 
     @Test
+    @Tag("release")
     void printsTheExampleOfTheBookAndKeepsAllVersionsWhenServersAreKilled() throws Exception {
         start(1, 2, 3);
         assertThat(config("join", "1", String.join(",", FREE.subList(0, 3)), "--no-rebalance"))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lost directories, other names and reused addresses in groups whose members change, with server processes. */
-@Tag("ci")
+@Tag("release")
 class MemberMistakesTest {
     @TempDir
     private Path folder;

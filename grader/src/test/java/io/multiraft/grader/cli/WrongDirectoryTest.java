@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server processes that are started with an empty, foreign or outdated directory, or with other addresses. */
-@Tag("ci")
+@Tag("release")
 class WrongDirectoryTest {
     @TempDir
     private Path folder;

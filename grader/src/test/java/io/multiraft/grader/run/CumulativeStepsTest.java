@@ -48,6 +48,7 @@ class CumulativeStepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2A", "2B", "2C"})
+    @Tag("release")
     void completedStepsOfLab2EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab2");
     }
