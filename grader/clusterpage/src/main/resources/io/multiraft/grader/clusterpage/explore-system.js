@@ -132,6 +132,19 @@ function messageRow({ from, to, kind, text, selector, held, ineffective }) {
 }
 
 /**
+ * Explains the messages in flight, or why there are none.
+ *
+ * @param {View} view
+ */
+function trafficRemark({ position: { nodes, messages, end }, task }) {
+  if (messages.length) return messages.some(({ text }) => text.includes('@')) ? say('notation') : '';
+  if (end || task?.showsCorrect) return '';
+  const waiting = nodes.find(({ server, timers }) => !server && timers.some(({ name }) => name === 'attempt'));
+  const advice = waiting ? say('client-waits', { name: waiting.name }) : say('no-messages');
+  return nodes.some(({ unreachable }) => unreachable.length) ? `${say('lost-at-cut')} ${advice}` : advice;
+}
+
+/**
  * A value that no action has written yet.
  *
  * @param {View} view
@@ -163,10 +176,9 @@ export function drawSystem(view, ticked) {
     lineButton(say('partition'), `partition ${names}`, { class: 'last', ...disabledIf(!ticked.length) }),
     lineButton(say('heal'), 'heal', disabledIf(nodes.every((node) => !node.unreachable.length))),
   );
-  const remark = !messages.length ? say('no-messages') : messages.some(({ text }) => text.includes('@')) ? say('notation') : '';
   redraw(
     'traffic',
-    html('h2', {}, say('in-flight', { count: messages.length + moreMessages }), ' ', html('span', { class: 'faint' }, remark)),
+    html('h2', {}, say('in-flight', { count: messages.length + moreMessages }), ' ', html('span', { class: 'faint' }, trafficRemark(view))),
     html('table', {}, html('tbody', {}, messages.map(messageRow))),
   );
 }

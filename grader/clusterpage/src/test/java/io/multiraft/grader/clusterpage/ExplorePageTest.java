@@ -70,7 +70,7 @@ class ExplorePageTest {
             click(browser, "action", "save", "compare");
 
             assertThat(verdict).isEqualTo("Solved! n1 and n2 have both become leader of term 1.");
-            assertThat(textOf(browser, "run")).contains("does not vote for n2", "first act differently");
+            assertThat(textOf(browser, "run")).contains("does not vote for n2", "faulty system first shows");
             assertThat(textOf(browser, "task")).contains("rule 1 of step 1C");
             assertThat(browser.consoleMessages()).isEmpty();
             StringWriter replay = new StringWriter();
