@@ -81,6 +81,7 @@ public final class LevelDbStorage implements DurableStorage {
     private final Background background;
     private final SpaceReclaimer reclaimer;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
+    private final AbsentKeys absentKeys = new AbsentKeys();
 
     private Memtable memtable;
 
@@ -301,6 +302,7 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private void set(PhysicalKey key, Optional<ByteString> value) {
+        absentKeys.remove(key);
         memtable.set(key, value);
         uncommittedChanges.set(key, value);
     }
@@ -365,7 +367,16 @@ public final class LevelDbStorage implements DurableStorage {
         if (number == null) {
             return Optional.empty();
         }
-        return memtable.get(PhysicalKey.of(number, key), physical -> immutableMemtable.get(physical, db::get));
+        PhysicalKey physical = PhysicalKey.of(number, key);
+        return absentKeys.contains(physical) ? Optional.empty() : memtable.get(physical, this::getOlder);
+    }
+
+    private Optional<ByteString> getOlder(PhysicalKey key) {
+        Optional<ByteString> value = immutableMemtable.get(key, db::get);
+        if (value.isEmpty()) {
+            absentKeys.add(key);
+        }
+        return value;
     }
 
     @Override
