@@ -16,6 +16,15 @@ public record CompiledLayers(Map<Layer, CompiledPackage> layers) {
         layers = layers.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(layers));
     }
 
+    /** Transactions need both layers of lab 4. If a process has only one, the other comes from the same package. */
+    CompiledPackage packageOf(Layer layer) {
+        return switch (layer) {
+            case SHARD -> layers.getOrDefault(layer, layers.get(Layer.SHARD_CLIENT));
+            case SHARD_CLIENT -> layers.getOrDefault(layer, layers.get(Layer.SHARD));
+            default -> layers.get(layer);
+        };
+    }
+
     /** Returns a copy in which {@code replacement} is used for all layers whose package has the same name. */
     public CompiledLayers with(CompiledPackage replacement) {
         Map<Layer, CompiledPackage> newLayers = new EnumMap<>(Layer.class);

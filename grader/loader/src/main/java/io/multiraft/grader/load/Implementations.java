@@ -9,6 +9,8 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.service.ServiceFactory;
 import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardFactory;
+import io.multiraft.txn.TxnFactory;
+import io.multiraft.txn.layer.TxnLayer;
 import io.multiraft.warmup.WarmUp;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ public final class Implementations {
     /** Loads the layers from compiled classes. */
     public Implementations(CompiledLayers classes) {
         boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
-        this.source = loadingFrom(layer -> classes.layers().get(layer), /* showsReference= */ isAllReference);
+        this.source = loadingFrom(classes::packageOf, /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
     }
 
@@ -136,9 +138,18 @@ public final class Implementations {
         return factory(ShardClientFactory.class);
     }
 
+    /** The transactions under test. If the code has none, they throw a {@code TodoException} when they are used. */
+    public TxnLayer transactions() {
+        return new TxnLayer(
+                factory(TxnFactory.class),
+                (configClient, options) -> shardClient().create(configClient, options));
+    }
+
     /** Whether the classes under test contain the layer of {@code factory}. */
     public boolean contains(Class<?> factory) {
-        return layers.stream().anyMatch(layer -> layer.factories().contains(factory));
+        return factory == TxnFactory.class
+                ? layers.contains(Layer.SHARD)
+                : layers.stream().anyMatch(layer -> layer.factories().contains(factory));
     }
 
     /** The factory with this type. */

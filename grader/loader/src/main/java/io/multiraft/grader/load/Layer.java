@@ -8,6 +8,7 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.service.ServiceFactory;
 import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardFactory;
+import io.multiraft.txn.TxnFactory;
 import io.multiraft.warmup.WarmUp;
 import java.util.List;
 import java.util.Locale;
@@ -66,6 +67,9 @@ public enum Layer {
     static Layer providing(Class<?> factory) {
         if (factory == WarmUp.class) {
             return RAFT; // its package may contain the warm-up, but need not
+        }
+        if (factory == TxnFactory.class) {
+            return SHARD; // optional as well
         }
         return Stream.of(values())
                 .filter(layer -> layer.factories.contains(factory))

@@ -5,6 +5,8 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.text.Text;
+import io.multiraft.txn.TxnFactory;
+import io.multiraft.txn.layer.NoTransactions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -86,7 +88,9 @@ final class LayerClassLoader extends URLClassLoader {
                 .map(this::load)
                 .filter(type -> factory.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers()))
                 .toList();
-        if (found.size() != 1) {
+        if (found.isEmpty() && factory == TxnFactory.class) {
+            return factory.cast(new NoTransactions());
+        } else if (found.size() != 1) {
             throw new ImplementationException(Text.of(
                     "load.not-one-factory",
                     ownPackage.substring(0, ownPackage.length() - 1),

@@ -19,6 +19,7 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardEvent;
 import io.multiraft.shard.ShardFactory;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.txn.TxnFactory;
 import io.multiraft.warmup.WarmUp;
 import io.multiraft.warmup.rpc.WarmUpServiceGrpc;
 import java.lang.reflect.Method;
@@ -50,7 +51,8 @@ final class BoundaryTypes {
             ConfigFactory.class,
             ShardFactory.class,
             ShardClientFactory.class,
-            WarmUp.class);
+            WarmUp.class,
+            TxnFactory.class);
 
     private static final List<ServiceDescriptor> SERVICES = List.of(
             RaftServiceGrpc.getServiceDescriptor(),

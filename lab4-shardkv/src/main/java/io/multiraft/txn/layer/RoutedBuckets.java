@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.txn.layer;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.config.ConfigClient;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.ShardClientFactory;
+import io.multiraft.txn.Buckets;
+import io.multiraft.txn.rpc.TxnReply;
+import io.multiraft.txn.rpc.TxnRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends the requests to each bucket one after the other. A bucket whose group is down delays no other. */
+final class RoutedBuckets implements Buckets {
+    private final NodeContext context;
+    private final Supplier<KvClient> newClient;
+    private final int bucketCount;
+    private final Map<Integer, ByteString> keys = new HashMap<>();
+
+    /** The first request of each bucket is in progress. */
+    private final Map<Integer, Deque<Request>> queues = new HashMap<>();
+
+    /** A stack, so that few sessions are used: the servers store each one forever. */
+    private final Deque<Router> idleRouters = new ArrayDeque<>();
+
+    private int routerCount;
+
+    private record Request(KvCommand command, Consumer<TxnReply> onReply) {}
+
+    /** {@code configClient} has been started. */
+    RoutedBuckets(
+            NodeContext context,
+            ShardClientFactory clients,
+            ConfigClient configClient,
+            KvClientOptions options,
+            int bucketCount) {
+        this.context = context;
+        this.newClient = () -> clients.create(new StartedConfigClient(configClient), options);
+        this.bucketCount = bucketCount;
+    }
+
+    @Override
+    public int bucketOf(ByteString key) {
+        return Key2BucketID.of(key, bucketCount);
+    }
+
+    ByteString keyIn(int bucket) {
+        return keys.computeIfAbsent(bucket, ignored -> TxnCommands.keyIn(bucket, bucketCount));
+    }
+
+    @Override
+    public long newId() {
+        return context.random().nextLong(1, Long.MAX_VALUE);
+    }
+
+    @Override
+    public void send(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
+        Deque<Request> queue = queues.computeIfAbsent(bucket, ignored -> new ArrayDeque<>());
+        queue.add(new Request(TxnCommands.wrap(keyIn(bucket), request), onReply));
+        if (queue.size() == 1) {
+            sendFirst(queue);
+        }
+    }
+
+    private void sendFirst(Deque<Request> queue) {
+        Router router = idleRouters.isEmpty()
+                ? new Router(newClient.get(), context, "router-" + ++routerCount)
+                : idleRouters.pop();
+        router.send(queue.element().command(), reply -> {
+            idleRouters.push(router);
+            List<Request> ended = new ArrayList<>(List.of(queue.remove()));
+            if (reply.getStatus() == TxnReply.Status.NO_REPLY && !reply.getRefused()) {
+                ended.addAll(queue); // otherwise, the queue would grow for as long as the group is down
+                queue.clear();
+            } else if (!queue.isEmpty()) {
+                sendFirst(queue);
+            }
+            ended.forEach(request -> request.onReply().accept(reply));
+        });
+    }
+
+    private record StartedConfigClient(ConfigClient shared) implements ConfigClient {
+        @Override
+        public void start(NodeContext context, Services services) {}
+
+        @Override
+        public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
+            shared.execute(command, onResult);
+        }
+    }
+}
