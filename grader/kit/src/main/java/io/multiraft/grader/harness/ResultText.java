@@ -2,9 +2,11 @@
 package io.multiraft.grader.harness;
 
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.raft.ReadIndex;
+import io.multiraft.txn.TxnResult;
 
 /** Describes the result of a command or of a read index request, for failure messages, traces and HTML pages. */
 public final class ResultText {
@@ -33,6 +35,8 @@ public final class ResultText {
             return Text.of("result.refused", refused.message());
         } else if (result instanceof ConfigResult.GaveUp gaveUp) {
             return Text.of("result.gave-up", gaveUp.reason());
+        } else if (result instanceof TxnResult ofTransaction) {
+            return TxnText.of(ofTransaction);
         } else if (result instanceof ReadIndex.Ready ready) {
             return Text.of("result.read-index", ready.index());
         } else if (result instanceof ReadIndex.NotLeader notLeader) {

@@ -68,6 +68,19 @@ public final class LinearizabilityChecker {
     }
 
     /**
+     * Decides one partition without locating a violation; empty if {@code maxSteps} are not enough.
+     *
+     * @param operations in the order of their calls
+     */
+    public static <S, I, O> Optional<Boolean> isLinearizable(
+            Model<S, I, O> model, List<Operation<I, O>> operations, long maxSteps) {
+        PartitionSearch.Status status = new PartitionSearch<>(model, operations, Pruning.FULL).advance(maxSteps);
+        return status == PartitionSearch.Status.SEARCHING
+                ? Optional.empty()
+                : Optional.of(status == PartitionSearch.Status.LINEARIZABLE);
+    }
+
+    /**
      * Checks {@code history}. If it cannot be decided within the limit, checks shorter and shorter prefixes of the
      * undecided partitions until one can be decided. A violation in a prefix is a violation of the whole history. If a
      * prefix is linearizable, the verdict is still {@link Verdict.Undecided}, but contains that prefix.

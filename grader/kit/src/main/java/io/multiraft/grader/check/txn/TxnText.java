@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.check.txn;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.text.Text;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.rpc.TxnOperation;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Describes transactions and their results in one line. Long values and lists are abbreviated. */
+public final class TxnText {
+    private static final int MAX_CHARACTERS = 24;
+    private static final int MAX_ITEMS = 8;
+
+    private TxnText() {}
+
+    /** For example {@code get a, append b "1;"}. */
+    public static Text of(Transaction transaction) {
+        return of(transaction.operations());
+    }
+
+    /** Like {@link #of(Transaction)}. */
+    public static Text of(List<TxnOperation> operations) {
+        return operations.isEmpty()
+                ? Text.of("txn-history.no-operations")
+                : list(Lists.transform(operations, TxnText::operation), MAX_ITEMS);
+    }
+
+    /** For example {@code committed, read "1;", missing}. */
+    public static Text of(TxnResult result) {
+        if (result instanceof TxnResult.Committed committed) {
+            return committed.values().isEmpty()
+                    ? Text.of("txn-history.committed")
+                    : Text.of(
+                            "txn-history.committed-with",
+                            list(Lists.transform(committed.values(), TxnText::value), MAX_ITEMS));
+        } else if (result instanceof TxnResult.ConditionFailed failed) {
+            return Text.of("txn-history.condition-failed", failed.position());
+        } else if (result instanceof TxnResult.TooLarge tooLarge) {
+            return Text.of("result.too-large", tooLarge.limitBytes());
+        } else if (result instanceof TxnResult.TooManyOperations tooMany) {
+            return Text.of("txn-history.too-many", tooMany.limit());
+        } else if (result instanceof TxnResult.Unsupported unsupported) {
+            return Text.of("result.refused", unsupported.reason());
+        }
+        return Text.of(result instanceof TxnResult.Aborted ? "txn-history.aborted" : "txn-history.unknown");
+    }
+
+    static Text operation(TxnOperation operation) {
+        Text start = Text.concat(operation.getKind().name().toLowerCase(Locale.ROOT), " ", key(operation.getKey()));
+        return switch (operation.getKind()) {
+            case PUT, APPEND -> Text.concat(start, " ", value(Optional.of(operation.getValue())));
+            case EXPECT -> Text.concat(start, " ", value(Footprint.expectedBy(operation)));
+            default -> start;
+        };
+    }
+
+    static Text key(ByteString key) {
+        return key.size() <= MAX_CHARACTERS && key.toStringUtf8().matches("[\\p{L}\\w:./-]+")
+                ? Text.verbatim(key.toStringUtf8())
+                : value(Optional.of(key));
+    }
+
+    /** Of a long value, the end is shown: that is where appends differ. */
+    static Text value(Optional<ByteString> value) {
+        if (value.isEmpty()) {
+            return Text.of("txn-history.missing");
+        }
+        int[] characters = value.get().toStringUtf8().codePoints().toArray();
+        if (!value.get().isValidUtf8() || IntStream.of(characters).anyMatch(Character::isISOControl)) {
+            return Text.of("sim.bytes", value.get().size());
+        }
+        int start = Math.max(0, characters.length - MAX_CHARACTERS);
+        return Text.verbatim(
+                (start > 0 ? "\"…" : "\"") + new String(characters, start, characters.length - start) + '"');
+    }
+
+    static Text list(List<Text> items, int limit) {
+        return Text.list(items.size() <= limit ? items : List.of(Text.list(items.subList(0, limit)), "…"));
+    }
+}
