@@ -25,6 +25,9 @@ public record Transaction(List<TxnOperation> operations) {
     /** The limit for all keys and values that a transaction contains, and for all values that its Gets return. */
     public static final int MAX_BYTES = 600 << 10;
 
+    /** The limit for the new values in one bucket. Without it, small appends to large values could stall a group. */
+    public static final int MAX_WRITTEN_BYTES = 1 << 20;
+
     /** Sets the position of each operation. */
     public Transaction {
         List<TxnOperation> numbered = new ArrayList<>(operations.size());

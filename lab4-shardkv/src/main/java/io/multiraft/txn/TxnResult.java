@@ -28,7 +28,7 @@ public sealed interface TxnResult {
     /** The condition at {@code position} among all operations, from 0, does not hold. Others may not hold either. */
     record ConditionFailed(int position) implements TxnResult {}
 
-    /** A key, a resulting value, the whole transaction or all that it reads exceeds {@code limitBytes}. */
+    /** A key, a resulting value, the whole transaction or all that it reads or writes exceeds {@code limitBytes}. */
     record TooLarge(long limitBytes) implements TxnResult {}
 
     /** The transaction has more than {@code limit} operations. Only the given code returns this. */

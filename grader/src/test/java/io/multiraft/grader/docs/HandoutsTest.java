@@ -84,7 +84,8 @@ class HandoutsTest {
         "lab1-optional, 1200",
         "lab2-kv, 3100",
         "lab3-configserver, 2000",
-        "lab4-shardkv, 4100"
+        "lab4-shardkv, 4100",
+        "lab4-optional, 1200"
     })
     void theMainTextIsShort(String page, int maxWords) throws IOException {
         String visible = FOLDED.matcher(Files.readString(GraderSources.HOME.resolve("docs/" + page + ".md")))

@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
@@ -67,10 +68,10 @@ class CumulativeStepsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0A, 0A 1A", "1E, 1E 1F", "1F, 1E 1F 1G", "1G, 1E 1F 1G"})
+    @CsvSource({"0A, 0A 1A", "1E, 1E 1F", "1F, 1E 1F 1G", "1G, 1E 1F 1G", "4E, 4E 4F", "4F, 4F 4G"})
     void completedOptionalStepsEarnTheirPoints(String lastStep, String steps) {
         List<String> targets = List.of(steps.split(" "));
-        assertThat(grade(lastStep, "lab1", targets).allSteps())
+        assertThat(grade(lastStep, LabStep.named(lastStep).lab(), targets).allSteps())
                 .hasSameSizeAs(targets)
                 .allSatisfy(step -> assertThat(step.status())
                         .as(step.step())

@@ -26,7 +26,8 @@ public record TxnLayer(TxnFactory transactions, ShardClientFactory clients) {
         return new TxnClient(this, configClient, options);
     }
 
-    TxnCoordinator coordinator(NodeContext context, Buckets buckets, KvClientOptions options) {
+    /** Creates a coordinator that has its own timers. */
+    public TxnCoordinator coordinator(NodeContext context, Buckets buckets, KvClientOptions options) {
         return transactions.coordinator(new PartContext(context, "coordinator"), buckets, options);
     }
 }

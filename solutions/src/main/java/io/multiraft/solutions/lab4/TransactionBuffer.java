@@ -54,6 +54,8 @@ final class TransactionBuffer {
             // everything that could fail later must fail now, while nothing has been written or promised
             if (writtenBytes(key) > limits.maxValueBytes()) {
                 return TxnMessages.tooLarge(limits.maxValueBytes());
+            } else if (writes.keySet().stream().mapToInt(this::writtenBytes).sum() > Transaction.MAX_WRITTEN_BYTES) {
+                return TxnMessages.tooLarge(Transaction.MAX_WRITTEN_BYTES);
             } else if (TxnMessages.bytesOf(reads) > Transaction.MAX_BYTES) {
                 return TxnMessages.tooLarge(Transaction.MAX_BYTES);
             }

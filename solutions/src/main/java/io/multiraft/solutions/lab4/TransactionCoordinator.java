@@ -119,8 +119,8 @@ final class TransactionCoordinator implements TxnCoordinator {
             if (vote.getStatus() == Status.LOCKED && hasTime(attempt.call())) {
                 pauseBefore(() -> prepare(attempt, index));
             } else if (vote.getStatus() != Status.OK) {
-                // a bucket that has not replied may have locked its keys
-                abort(attempt, vote.getStatus() == Status.NO_REPLY ? index + 1 : index, vote);
+                // a bucket that has not replied may have locked its keys, and is left to recovery
+                abort(attempt, index, vote);
             } else if (TxnMessages.bytesOf(attempt.reads()) > Transaction.MAX_BYTES) {
                 abort(attempt, index + 1, TxnMessages.tooLarge(Transaction.MAX_BYTES));
             } else if (index + 1 < attempt.order().size()) {

@@ -10,11 +10,13 @@ import io.multiraft.config.rpc.Query;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.storage.Keys;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -50,6 +52,10 @@ public final class FieldText {
     }
 
     private static String of(Message message, Language language, int maxShown) {
+        Optional<TxnRequest> transaction = TxnRequestText.requestIn(message);
+        if (transaction.isPresent()) {
+            return TxnRequestText.of(transaction.get(), language);
+        }
         StringJoiner text = new StringJoiner(" ");
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isRepeated()

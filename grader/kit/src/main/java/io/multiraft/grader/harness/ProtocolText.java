@@ -11,6 +11,7 @@ import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.sim.Describer;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -22,6 +23,7 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.txn.rpc.TxnRequest;
 import io.multiraft.warmup.rpc.WarmUpServiceGrpc;
 import java.util.HashMap;
 import java.util.List;
@@ -66,12 +68,23 @@ public final class ProtocolText implements Describer {
             return Text.of("sim.bytes", envelope.payload().size()).in(language);
         }
         return parse(envelope.method(), envelope.isReply(), envelope.payload())
-                .map(message -> text(envelope.from().text(), message) + confirmedIndex(envelope, message))
+                .map(message -> message instanceof KvReply reply
+                                && transactionIn(envelope).isPresent()
+                        ? TxnRequestText.of(reply, language)
+                        : text(envelope.from().text(), message) + confirmedIndex(envelope, message))
                 .orElseGet(() -> Text.of(
                                 "result.invalid-bytes",
                                 envelope.payload().size(),
                                 prototype.get().getDescriptorForType().getName())
                         .in(language));
+    }
+
+    /** The request of a transaction that {@code envelope} carries or answers. */
+    public Optional<TxnRequest> transactionIn(io.multiraft.grader.sim.Message envelope) {
+        return envelope.method().equals(ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName())
+                ? parse(envelope.method(), false, (envelope.isReply() ? envelope.request() : envelope).payload())
+                        .flatMap(TxnRequestText::requestIn)
+                : Optional.empty();
     }
 
     /** For a successful AppendEntries reply, shows the match index, which is computed from the request. */

@@ -78,12 +78,20 @@ public final class ShardRun extends StoreRun {
     /** Creates a run without starting it. */
     public ShardRun(Schedule schedule, Implementations implementations) {
         super(schedule, KEYS);
+        this.system = systemOf(this, implementations, /* checksWrites= */ true);
+        this.changes = new ConfigChanges(schedule, system);
+    }
+
+    /** The cluster that the schedule of {@code run} describes. */
+    static SimulatedShardSystem systemOf(ReplicatedRun run, Implementations implementations, boolean checksWrites) {
+        Schedule schedule = run.schedule;
         List<Long> gids = gids((int) schedule.workload(GROUPS), schedule.workload(GID_BASE));
         var topology = new SimulatedShardSystem.Topology(gids, schedule.nodes(), (int) schedule.workload(BUCKETS));
-        ShardOptions options =
-                ShardOptions.DEFAULT.withService(serviceOptions()).withChunkBytes((int) schedule.workload(CHUNK_BYTES));
-        this.system = new SimulatedShardSystem(simulation, implementations, topology, options);
-        this.changes = new ConfigChanges(schedule, system);
+        ShardOptions options = ShardOptions.DEFAULT
+                .withService(run.serviceOptions())
+                .withChunkBytes((int) schedule.workload(CHUNK_BYTES));
+        return new SimulatedShardSystem(
+                run.simulation, implementations, topology, options, SimulatedShardSystem.CONFIG_SERVERS, checksWrites);
     }
 
     static List<Long> gids(int groups, long base) {

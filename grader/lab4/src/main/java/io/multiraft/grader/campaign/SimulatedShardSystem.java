@@ -83,7 +83,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public record Topology(List<Long> gids, int groupSize, int nBuckets) {}
 
-    private static final int CONFIG_SERVERS = 3;
+    static final int CONFIG_SERVERS = 3;
     private static final Address ADMIN = new Address("admin");
 
     private final Simulation simulation;
@@ -119,6 +119,17 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
             Topology topology,
             ShardOptions options,
             int configServerCount) {
+        this(simulation, implementations, topology, options, configServerCount, /* checksWrites= */ true);
+    }
+
+    /** Transactions need a system without the {@link BucketOracle}, which expects one write for each command. */
+    SimulatedShardSystem(
+            Simulation simulation,
+            Implementations implementations,
+            Topology topology,
+            ShardOptions options,
+            int configServerCount,
+            boolean checksWrites) {
         this.simulation = simulation;
         this.implementations = implementations;
         this.topology = topology;
@@ -135,7 +146,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         bucketOracle = new BucketOracle(configs, trackedKeys, this::gidOf);
         handoverOracle = new HandoverOracle(configs, this::gidOf);
         triggerEvents = new ShardTriggerEvents(simulation, gidByServer::containsKey);
-        simulation.addObserver(bucketOracle);
+        if (checksWrites) {
+            simulation.addObserver(bucketOracle);
+        }
         simulation.addObserver(handoverOracle);
         simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
         simulation.addObserver(triggerEvents);

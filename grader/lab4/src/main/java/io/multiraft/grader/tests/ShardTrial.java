@@ -50,11 +50,13 @@ public final class ShardTrial extends Trial {
         return random;
     }
 
+    static ShardSchedules schedules(ShardProfile profile) {
+        return SCHEDULES.computeIfAbsent(profile, ShardSchedules::new);
+    }
+
     /** Runs a random fault schedule with the faults and workload of {@code profile}. */
     public void runRandomSchedule(ShardProfile profile) {
-        followSchedule(
-                SCHEDULES.computeIfAbsent(profile, ShardSchedules::new)::scheduleFor,
-                schedule -> new ShardRun(schedule, implementations()));
+        followSchedule(schedules(profile)::scheduleFor, schedule -> new ShardRun(schedule, implementations()));
     }
 
     /**

@@ -306,6 +306,11 @@ final class SimulationRecorder implements RunRecorder {
             content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
         messages.add(message, sent);
+        protocol.transactionIn(message).ifPresent(request -> {
+            sent.method = request.getType().name();
+            sent.text = sent.text.substring(message.isReply() ? 0 : sent.method.length());
+            sent.fields = message.isReply() ? Map.of() : FieldText.fields(request, Language.current());
+        });
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.multiraft.grader.tests.lab4;
 import io.multiraft.grader.campaign.ShardProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
+import io.multiraft.grader.tests.TxnTrial;
 
 /**
  * Runs with random fault schedules. All oracles check the sharded store; see {@link
@@ -39,5 +40,35 @@ final class Lab4CampaignTests {
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})
     void previousOwnersDeleteTheirCopiesUnderRandomFaults(ShardTrial trial) {
         trial.runRandomSchedule(ShardProfile.GARBAGE_COLLECTION);
+    }
+
+    @Graded(
+            step = "4E",
+            points = 2,
+            runs = 8,
+            hasRandomRuns = true,
+            requiredCoverage = {"faults>=1", "commits>=5"})
+    void transactionsInOneBucketSurviveRandomFaults(TxnTrial trial) {
+        trial.runRandomSchedule();
+    }
+
+    @Graded(
+            step = "4F",
+            points = 2,
+            runs = 16,
+            hasRandomRuns = true,
+            requiredCoverage = {"faults>=1", "commits>=2"})
+    void transactionsOverBucketsSurviveRandomFaults(TxnTrial trial) {
+        trial.runRandomSchedule();
+    }
+
+    @Graded(
+            step = "4G",
+            points = 3,
+            runs = 24,
+            hasRandomRuns = true,
+            requiredCoverage = {"faults>=1", "commits>=1", "clientCrashes>=0.5"})
+    void abandonedTransactionsEndWhileBucketsMoveUnderRandomFaults(TxnTrial trial) {
+        trial.runRandomSchedule();
     }
 }

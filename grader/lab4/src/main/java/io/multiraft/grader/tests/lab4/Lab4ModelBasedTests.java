@@ -4,6 +4,7 @@ package io.multiraft.grader.tests.lab4;
 import io.multiraft.grader.spec.ShardTestProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
+import io.multiraft.grader.tests.TxnTrial;
 
 /**
  * Model-based tests of a single group and of its clients: configurations, commands, chunks, deletions, restarts and new
@@ -51,5 +52,20 @@ final class Lab4ModelBasedTests {
     @Graded(step = "4D", points = 3, rules = "4D.1 4D.2 4D.3 4D.4 4D.5 4D.6 4D.8", runs = 200, hasRandomRuns = true)
     void frozenCopiesAreDeletedWhenTheNextOwnerHasThem(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.GARBAGE);
+    }
+
+    @Graded(step = "4E", points = 3, runs = 200, hasRandomRuns = true)
+    void randomTransactionsInOneBucketAreSerializable(TxnTrial trial) {
+        trial.runRandomSteps();
+    }
+
+    @Graded(step = "4F", points = 3, runs = 400, hasRandomRuns = true)
+    void randomTransactionsOverBucketsAreSerializable(TxnTrial trial) {
+        trial.runRandomSteps();
+    }
+
+    @Graded(step = "4G", points = 4, runs = 800, hasRandomRuns = true)
+    void randomTransactionsAreSerializableDespiteFailures(TxnTrial trial) {
+        trial.runRandomSteps();
     }
 }

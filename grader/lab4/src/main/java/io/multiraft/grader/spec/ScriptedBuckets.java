@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.ClientNode;
+import io.multiraft.grader.harness.MemoryState;
+import io.multiraft.grader.harness.StoreWrapper;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.TxnStep.Fate;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import io.multiraft.service.Application;
+import io.multiraft.service.ExecutionResult;
+import io.multiraft.service.State;
+import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.storage.MemoryStorage;
+import io.multiraft.txn.TxnParticipant;
+import io.multiraft.txn.layer.TxnStore;
+import io.multiraft.txn.rpc.Leftovers;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Three buckets without Raft and without groups. Each is one node, with the participant under test. */
+final class ScriptedBuckets {
+    static final int COUNT = 3;
+
+    final Simulation simulation;
+
+    private final Implementations code;
+    private final List<TxnSender> leaders = new ArrayList<>();
+    private final BitSet down = new BitSet();
+
+    /** What the store of lab 2 has at present, and all that it has ever had after a request. */
+    private final Map<ByteString, ByteString> values = new HashMap<>();
+
+    private final SetMultimap<ByteString, ByteString> everStored = LinkedHashMultimap.create();
+    private long lastId;
+    private long lastTimerNumber;
+    private boolean hasHadMishap;
+    private boolean needsRecovery;
+
+    ScriptedBuckets(Simulation simulation, Implementations code) {
+        this.simulation = simulation;
+        this.code = code;
+    }
+
+    static int bucketOf(ByteString key) {
+        return Key2BucketID.of(key, COUNT);
+    }
+
+    static Address addressOf(int bucket) {
+        return new Address("b" + bucket);
+    }
+
+    static void call(NodeContext from, KvCommand command, Consumer<KvReply> onReply) {
+        ShardRequest request = ShardRequest.newBuilder().setCommand(command).build();
+        from.call(
+                addressOf(bucketOf(command.getKey())),
+                ShardKvServiceGrpc.getDoCommandMethod(),
+                request,
+                CallOptions.DEFAULT,
+                onReply);
+    }
+
+    void boot() {
+        for (int bucket = 0; bucket < COUNT; bucket++) {
+            TxnSender leader = new TxnSender(this, addressOf(bucket));
+            leaders.add(leader);
+            leader.node.boot((context, services) -> {
+                serve(new MemoryState(context.storage()), services);
+                leader.start(code.transactions());
+            });
+        }
+    }
+
+    private void serve(State state, Services services) {
+        TxnParticipant participant = code.transactions().transactions().participant(KvLimits.DEFAULT);
+        TxnStore store =
+                new TxnStore(new ObservedStore(code.kvStore().create(KvLimits.DEFAULT)), () -> participant, key -> {});
+        store.stateReplaced(state);
+        services.handle(ShardKvServiceGrpc.getDoCommandMethod(), request -> {
+            KvReply reply = ClientNode.decode(
+                    KvReply.parser(), store.execute(request.getCommand(), state).reply());
+            values.forEach(everStored::put);
+            return reply;
+        });
+    }
+
+    private final class ObservedStore extends StoreWrapper {
+        ObservedStore(Application<KvCommand> store) {
+            super(store);
+        }
+
+        @Override
+        public ExecutionResult execute(KvCommand command, State state) {
+            switch (command.getOperation()) {
+                case PUT -> values.put(command.getKey(), command.getValue());
+                case APPEND -> values.merge(command.getKey(), command.getValue(), ByteString::concat);
+                case DELETE -> values.remove(command.getKey());
+                case GET, UNRECOGNIZED -> {}
+            }
+            return super.execute(command, state);
+        }
+    }
+
+    /** For each bucket, the coordinator that recovers its records. */
+    List<TxnSender> leaders() {
+        return leaders;
+    }
+
+    Optional<ByteString> valueOf(ByteString key) {
+        return Optional.ofNullable(values.get(key));
+    }
+
+    Set<ByteString> everStored(ByteString key) {
+        return everStored.get(key);
+    }
+
+    Leftovers leftovers(int bucket) {
+        State state = new MemoryState(
+                new MemoryStorage(simulation.node(addressOf(bucket)).currentImage()));
+        Leftovers.Builder all = Leftovers.newBuilder();
+        do {
+            Leftovers page = TxnStore.leftoversOf(state, all.getNextCursor());
+            all.clearNextCursor().mergeFrom(page);
+        } while (!all.getNextCursor().isEmpty());
+        return all.build();
+    }
+
+    boolean isDown(int bucket) {
+        return down.get(bucket);
+    }
+
+    void setDown(int bucket, boolean isDown) {
+        down.set(bucket, isDown);
+        needsRecovery |= isDown;
+    }
+
+    void noteMishap(Fate fate) {
+        hasHadMishap = true;
+        needsRecovery |= fate != Fate.DELAYED;
+    }
+
+    boolean hasHadMishap() {
+        return hasHadMishap;
+    }
+
+    /** Whether a fault may have kept a coordinator from cleaning up. */
+    boolean needsRecovery() {
+        return needsRecovery;
+    }
+
+    long newId() {
+        return ++lastId;
+    }
+
+    long newTimerNumber() {
+        return ++lastTimerNumber;
+    }
+}

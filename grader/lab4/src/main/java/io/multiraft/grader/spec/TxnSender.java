@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.ControlledNode;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.harness.TxnRequestText;
+import io.multiraft.grader.sim.CallbackFailure;
+import io.multiraft.grader.spec.TxnStep.Fate;
+import io.multiraft.grader.spec.TxnStep.Mishap;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.node.Address;
+import io.multiraft.txn.Buckets;
+import io.multiraft.txn.TxnCoordinator;
+import io.multiraft.txn.layer.TxnCommands;
+import io.multiraft.txn.layer.TxnLayer;
+import io.multiraft.txn.rpc.TxnReply;
+import io.multiraft.txn.rpc.TxnRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The coordinator under test of one node. Its requests go straight to the buckets, unless a mishap befalls them. */
+final class TxnSender implements Buckets {
+    static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(30));
+
+    private static final TxnReply NO_REPLY = TxnCommands.noReply("timeout");
+    private static final int MAX_TOLD = 6;
+
+    final ControlledNode node;
+    private final ScriptedBuckets buckets;
+    private final List<Runnable> held = new ArrayList<>();
+
+    /** What has happened to requests since the story last said so, without repetitions. */
+    private final Set<Text> news = new LinkedHashSet<>();
+
+    private final Set<Text> told = new HashSet<>();
+    private TxnCoordinator coordinator;
+    private Mishap mishap = Mishap.NONE;
+    private int requestCount;
+    private boolean hasMissedReply;
+    private boolean hasCrashed;
+
+    TxnSender(ScriptedBuckets buckets, Address address) {
+        this.buckets = buckets;
+        this.node = new ControlledNode(buckets.simulation, address);
+    }
+
+    /** Called whenever the node starts. */
+    void start(TxnLayer layer) {
+        held.clear();
+        hasCrashed = false;
+        mishap = Mishap.NONE;
+        coordinator = layer.coordinator(node.context(), this, OPTIONS);
+    }
+
+    TxnCoordinator coordinator() {
+        return coordinator;
+    }
+
+    /** Begins to count requests. */
+    void expect(Mishap next) {
+        mishap = next;
+        requestCount = 0;
+        hasMissedReply = false;
+        told.clear();
+    }
+
+    int requestCount() {
+        return requestCount;
+    }
+
+    boolean hasMissedReply() {
+        return hasMissedReply;
+    }
+
+    boolean hasCrashed() {
+        return hasCrashed;
+    }
+
+    boolean isHeld() {
+        return !held.isEmpty() && !hasCrashed;
+    }
+
+    void resume(boolean once) {
+        mishap = once ? new Mishap(Fate.DELAYED, requestCount + 1) : Mishap.NONE;
+        List<Runnable> released = List.copyOf(held);
+        held.clear();
+        released.forEach(node::run);
+    }
+
+    /** A sentence about the requests since the last call; empty if there is nothing new. */
+    Text takeNews() {
+        List<Text> shown = news.stream().limit(MAX_TOLD).toList();
+        Text more = news.size() > MAX_TOLD ? Text.verbatim(" …") : Text.EMPTY;
+        news.clear();
+        return shown.isEmpty() ? Text.EMPTY : Text.of("txn.sends", node.address(), Text.concat(Text.list(shown), more));
+    }
+
+    @Override
+    public int bucketOf(ByteString key) {
+        return ScriptedBuckets.bucketOf(key);
+    }
+
+    @Override
+    public long newId() {
+        return buckets.newId();
+    }
+
+    @Override
+    public void send(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
+        if (bucket < 0
+                || bucket >= ScriptedBuckets.COUNT
+                || TxnCommands.problemOf(request, bucket, ScriptedBuckets.COUNT, KvLimits.DEFAULT)
+                        .isPresent()) {
+            throw CallbackFailure.of(Text.of("txn.invalid-request", FieldText.of(request), bucket));
+        } else if (!hasCrashed) {
+            requestCount++;
+            boolean isHit = requestCount == mishap.request()
+                    || (requestCount > mishap.request() && mishap.fate() == Fate.DELAYED);
+            new Exchange(bucket, request, onReply).begin(isHit ? mishap.fate() : Fate.DELIVERED);
+        }
+    }
+
+    private final class Exchange {
+        private final int bucket;
+        private final TxnRequest request;
+        private final Consumer<TxnReply> onReply;
+
+        Exchange(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
+            this.bucket = bucket;
+            this.request = request;
+            this.onReply = onReply;
+        }
+
+        void begin(Fate fate) {
+            if (fate != Fate.DELIVERED) {
+                buckets.noteMishap(fate);
+                tell(Text.of("txn.fate." + fate));
+            }
+            switch (fate) {
+                case DELIVERED -> deliver();
+                case DELAYED -> held.add(this::deliver);
+                case LAST -> {
+                    hasCrashed = true;
+                    call(reply -> {});
+                    buckets.simulation.after(1, node::crash);
+                }
+                case LOST -> held.add(this::giveUp);
+                case UNANSWERED -> {
+                    call(reply -> {});
+                    held.add(this::giveUp);
+                }
+                case LATE -> {
+                    giveUp();
+                    held.add(() -> call(reply -> tell(Text.of("txn.arrives-late", reply.getStatus()))));
+                }
+            }
+        }
+
+        private void deliver() {
+            if (buckets.isDown(bucket)) {
+                giveUp();
+            } else {
+                call(this::complete);
+            }
+        }
+
+        private void call(Consumer<TxnReply> then) {
+            KvCommand command = TxnCommands.wrap(TxnCommands.keyIn(bucket, ScriptedBuckets.COUNT), request);
+            ScriptedBuckets.call(node.context(), command, reply -> then.accept(TxnCommands.replyIn(reply)));
+        }
+
+        private void giveUp() {
+            hasMissedReply = true;
+            node.context()
+                    .setTimer("no-reply-" + buckets.newTimerNumber(), Duration.ofMillis(2), () -> complete(NO_REPLY));
+        }
+
+        private void complete(TxnReply reply) {
+            tell(Text.verbatim(reply.getStatus()));
+            onReply.accept(reply);
+        }
+
+        private void tell(Text outcome) {
+            Text exchange =
+                    Text.of("txn.exchange", TxnRequestText.nameOf(request), ScriptedBuckets.addressOf(bucket), outcome);
+            if (told.add(exchange)) {
+                news.add(exchange);
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests;
+
+import com.google.common.collect.Lists;
+import io.multiraft.grader.campaign.ShardProfile;
+import io.multiraft.grader.campaign.TxnRun;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.NodeFailure;
+import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.TxnModelTest;
+import io.multiraft.grader.spec.TxnProfile;
+import io.multiraft.grader.spec.TxnStep;
+import io.multiraft.grader.spec.TxnStep.Fate;
+import io.multiraft.grader.spec.TxnStep.Mishap;
+import io.multiraft.node.TodoException;
+import io.multiraft.txn.Transaction;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** One run of a graded test of steps 4E to 4G. A failed list of steps is shrunk before it is reported. */
+public final class TxnTrial extends Trial {
+    /** Far more than any protocol needs for three buckets. */
+    private static final int MAX_REQUESTS = 30;
+
+    private TxnModelTest latest;
+
+    TxnTrial(Context context) {
+        super(context);
+    }
+
+    private TxnProfile profile() {
+        return switch (step()) {
+            case "4E" -> TxnProfile.ONE_BUCKET;
+            case "4F" -> TxnProfile.SEVERAL_BUCKETS;
+            default -> TxnProfile.FAILURES;
+        };
+    }
+
+    /** Runs {@code steps} on three empty buckets; see {@link TxnModelTest} for what is checked. */
+    public void run(List<? extends TxnStep> steps) {
+        execute(new RandomSteps<>(List.<TxnStep>copyOf(steps), () -> {
+            latest = new TxnModelTest(implementations(), profile(), seed());
+            return latest;
+        }));
+    }
+
+    /** Runs {@code transactions} one after the other. */
+    public void runInTurn(Transaction... transactions) {
+        run(Stream.of(transactions)
+                .map(each -> new TxnStep.Begin(each, Mishap.NONE))
+                .toList());
+    }
+
+    /** Begins {@code transaction} and then runs {@code meanwhile}, once for each request that can meet {@code fate}. */
+    public void atEachRequest(Transaction transaction, Fate fate, TxnStep... meanwhile) {
+        for (int request = 1; request <= MAX_REQUESTS; request++) {
+            run(Lists.asList(new TxnStep.Begin(transaction, new Mishap(fate, request)), meanwhile));
+            if (!latest.hasFirstMishapHappened()) {
+                return;
+            }
+        }
+    }
+
+    /** Runs random steps. */
+    public void runRandomSteps() {
+        requireStepWritten();
+        run(profile().randomSteps(seed()));
+    }
+
+    /** Runs a whole cluster with a random fault schedule. */
+    public void runRandomSchedule() {
+        boolean spansBuckets = profile() != TxnProfile.ONE_BUCKET;
+        requireStepWritten();
+        followSchedule(
+                ShardTrial.schedules(spansBuckets ? ShardProfile.MIGRATION : ShardProfile.FIXED_CONFIG)::scheduleFor,
+                schedule -> new TxnRun(schedule, implementations(), spansBuckets, profile() == TxnProfile.FAILURES));
+    }
+
+    /** A random run may not reach the methods of its step, and a cluster tolerates unwritten ones. */
+    private void requireStepWritten() {
+        Transaction write = Transaction.EMPTY.put("d0", "1").put(profile() == TxnProfile.ONE_BUCKET ? "k0" : "d1", "1");
+        try {
+            new TxnModelTest(implementations(), profile(), seed())
+                    .execute(List.of(new TxnStep.Begin(
+                            write, profile() == TxnProfile.FAILURES ? new Mishap(Fate.LAST, 2) : Mishap.NONE)));
+        } catch (NodeFailure | Violation e) {
+            if (e.getCause() instanceof TodoException) {
+                throw e;
+            } // other tests report everything else
+        }
+    }
+}
