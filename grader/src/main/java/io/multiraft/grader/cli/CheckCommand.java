@@ -6,6 +6,7 @@ import io.multiraft.grader.check.history.Pruning;
 import io.multiraft.grader.check.history.RecordedHistories;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.grader.check.txn.ListAppendHistory;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Columns;
@@ -19,11 +20,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Checks recorded client histories for linearizability and compares the results with known verdicts. */
+/** Checks recorded client histories for linearizability or strict serializability, and compares the results with known verdicts. */
 @Command(name = "check")
 final class CheckCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", descriptionKey = "DIR")
@@ -48,7 +51,15 @@ final class CheckCommand extends Subcommand {
         if (maxSteps < 1) {
             throw new IllegalArgumentException(Text.format("cli.max-steps-too-small", maxSteps));
         }
-        List<Case> cases = read();
+        try {
+            List<ListAppendHistory> transactional = ListAppendHistory.readAll(folder);
+            return transactional.isEmpty() ? checkCommands(read()) : checkTransactions(transactional);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(Text.format("cli.cannot-read", folder, e.getMessage()), e);
+        }
+    }
+
+    private int checkCommands(List<Case> cases) {
         DiagramWriter diagrams = new DiagramWriter();
         diagrams.createFolder();
         printLine(row((Object[]) Text.format("cli.check-columns").split(",", -1)));
@@ -59,12 +70,50 @@ final class CheckCommand extends Subcommand {
                 different.add(testCase.expected().file());
             }
         }
+        return summarize(true, cases.size(), different, startNanos, diagrams);
+    }
+
+    /** Without a table of verdicts, every history should be valid. */
+    private int checkTransactions(List<ListAppendHistory> histories) {
+        DiagramWriter diagrams = new DiagramWriter();
+        diagrams.createFolder();
+        int nameWidth =
+                histories.stream().mapToInt(each -> each.file().length()).max().orElseThrow();
+        List<Integer> widths = List.of(-nameWidth, 13, 10, 10);
+        printLine(Columns.row(
+                widths, (Object[]) Text.format("cli.check-txn-columns").split(",", -1)));
+        boolean hasTable = histories.get(0).expected().isPresent();
+        long startNanos = System.nanoTime();
+        List<String> different = new ArrayList<>();
+        for (ListAppendHistory history : histories) {
+            Optional<ExplainedHistory> violation = history.findViolation(maxSteps);
+            String verdict =
+                    violation.isPresent() ? "invalid" : history.checker().isUndecided() ? "undecided" : "valid";
+            boolean same = verdict.equals(history.expected().orElse("valid"));
+            printLine(Columns.row(
+                            widths,
+                            history.file(),
+                            history.checker().size(),
+                            history.expected().orElse("-"),
+                            verdict)
+                    + (same || !hasTable ? "" : Text.format("cli.verdict-differs")));
+            violation.filter(found -> explain).ifPresent(found -> printLine("    " + found.explanation()));
+            violation.ifPresent(found -> diagrams.write(history.file(), () -> found));
+            if (!same) {
+                different.add(history.file());
+            }
+        }
+        return summarize(hasTable, histories.size(), different, startNanos, diagrams);
+    }
+
+    private int summarize(
+            boolean hasTable, int total, List<String> different, long startNanos, DiagramWriter diagrams) {
         printLine(Text.format(
-                "cli.expected-verdicts",
-                cases.size() - different.size(),
-                cases.size(),
+                hasTable ? "cli.expected-verdicts" : "cli.serializable-histories",
+                total - different.size(),
+                total,
                 String.format(Locale.ROOT, "%.1f", (System.nanoTime() - startNanos) / 1e9)));
-        if (!different.isEmpty()) {
+        if (hasTable && !different.isEmpty()) {
             printLine(Text.format("cli.different-verdicts", String.join(", ", different)));
         }
         diagrams.report();
@@ -72,17 +121,13 @@ final class CheckCommand extends Subcommand {
     }
 
     /** Reads all histories before the first one is checked, so that an invalid file is reported immediately. */
-    private List<Case> read() {
+    private List<Case> read() throws IOException {
         RecordedHistories recorded = new RecordedHistories(folder);
-        try {
-            List<Case> cases = new ArrayList<>();
-            for (RecordedHistories.ExpectedVerdict expected : recorded.expectedVerdicts()) {
-                cases.add(new Case(expected, recorded.read(expected)));
-            }
-            return cases;
-        } catch (IOException e) {
-            throw new IllegalArgumentException(Text.format("cli.cannot-read", folder, e.getMessage()), e);
+        List<Case> cases = new ArrayList<>();
+        for (RecordedHistories.ExpectedVerdict expected : recorded.expectedVerdicts()) {
+            cases.add(new Case(expected, recorded.read(expected)));
         }
+        return cases;
     }
 
     /** Checks one history and prints its row. Returns whether the result is as expected. */
@@ -109,7 +154,7 @@ final class CheckCommand extends Subcommand {
             if (explain) {
                 printLine("    " + violation.explanation(history.timeFormat()));
             }
-            diagrams.write(expected.file(), history, verdict);
+            diagrams.write(expected.file(), () -> ExplainedHistory.of(history, verdict));
         }
         return same;
     }
@@ -132,7 +177,7 @@ final class CheckCommand extends Subcommand {
             }
         }
 
-        <S, I, O> void write(String file, RecordedHistory<S, I, O> history, Verdict<I, O> verdict) {
+        void write(String file, Supplier<ExplainedHistory> history) {
             if (html == null) {
                 return;
             } else if (isOneFile() && written > 0) {
@@ -141,7 +186,7 @@ final class CheckCommand extends Subcommand {
             }
             Path page = isOneFile() ? html : html.resolve(file.replaceAll("[^A-Za-z0-9._-]+", "-") + ".html");
             try {
-                HistoryTimeline.writePage(page, file, ExplainedHistory.of(history, verdict));
+                HistoryTimeline.writePage(page, file, history.get());
             } catch (UncheckedIOException e) {
                 throw new IllegalArgumentException(Text.format("cli.cannot-write", page, e.getCause()), e);
             }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +22,15 @@ class CheckCommandTest {
     private static final String LINEARIZABLE = CALL + "{:process 0, :type :ok, :f :get, :key \"a\", :value nil}\n";
     private static final String NOT_LINEARIZABLE =
             CALL + "{:process 0, :type :ok, :f :get, :key \"a\", :value \"1\"}\n";
+
+    private static final String LIST_APPEND = """
+            {:process 0, :type :invoke, :value [[:append :x 12]]} ; a comment
+            #jepsen.history.Op{:type :ok :process 0
+              :value [[:append :x 12]]}
+            {:process :nemesis, :type :info, :value #{"n1 };" #object[Thread 0x1f]}}
+            {:process 1, :type :invoke, :value [[:r :x nil] #_[:r :y nil]]}
+            {:process 1, :type :ok, :value [[:r :x [12]]]}
+            """;
 
     @TempDir
     private Path folder;
@@ -105,6 +117,49 @@ class CheckCommandTest {
         Files.delete(folder.resolve("verdicts.tsv"));
         Files.delete(folder);
         assertFails("there is no folder");
+    }
+
+    @Test
+    void checksTransactionsInSubfoldersWithAndWithoutATable() throws IOException {
+        Files.writeString(folder.resolve("good.edn"), "[" + LIST_APPEND + "]");
+        Path packed = Files.createDirectory(folder.resolve("sub")).resolve("stale.edn.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            out.write(LIST_APPEND.replace("[12]", "[]").getBytes(StandardCharsets.UTF_8));
+        }
+        Path page = folder.resolve("page.html");
+        Result result = check("--explain", "--html", page.toString());
+        assertThat(result.exit()).isEqualTo(1);
+        assertThat(result.out()).contains("strictly serializable: 1 of 2", "Stale read", "T2 begins at line 5");
+        assertThat(page).content().contains("Not strictly serializable");
+        Files.writeString(
+                folder.resolve("verdicts.tsv"),
+                "file\tstrict_serializable\ngood.edn\tvalid\nsub/stale.edn.gz\tinvalid");
+        assertThat(check().exit()).isZero();
+        Files.writeString(folder.resolve("good.edn"), LIST_APPEND.replaceFirst(":ok", ":fail"));
+        assertThat(check("--explain").out()).contains("Aborted read", "different: good.edn");
+        Files.writeString(packed, LIST_APPEND);
+        assertFails("cannot unpack");
+    }
+
+    @Test
+    void aDamagedListAppendHistoryIsRefusedWithItsLine() throws IOException {
+        Map<String, String> messages = Map.of(
+                "",
+                "contains no transactions",
+                LIST_APPEND + "{:process 1",
+                "a.edn:7: an event must be a complete",
+                "{".repeat(9_999),
+                "a.edn:1: an event must be a complete",
+                LIST_APPEND.replace(":append", ":w"),
+                "a.edn:1: :value must be",
+                LIST_APPEND.replace(":x [12]", ":y [12]"),
+                "a.edn:6: process 1 returns from",
+                LIST_APPEND.replace(":ok", ":invoke"),
+                "a.edn:2: process 0 calls");
+        for (Map.Entry<String, String> each : messages.entrySet()) {
+            Files.writeString(folder.resolve("a.edn"), each.getKey());
+            assertFails(each.getValue());
+        }
     }
 
     private void assertFails(String message, String... options) {

@@ -86,7 +86,7 @@ function markedEvents() {
 /** The event that has violated the property; else the wrong result; else the last one that the finding is about; else the end. */
 function violation() {
   const end = run.events.at(-1);
-  const wrong = run.operations.find((operation) => operation.problem);
+  const wrong = run.operations.filter((operation) => operation.problem).at(-1);
   return (end.kind === 'end' ? end.cause : undefined) ?? wrong?.to ?? run.keyEvents.at(-1) ?? run.events.length - 1;
 }
 

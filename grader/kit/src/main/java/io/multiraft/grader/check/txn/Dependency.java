@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param read the read of {@code reader} that shows this; empty for real time
  */
 record Dependency(Kind kind, RecordedTxn from, RecordedTxn to, RecordedTxn reader, Optional<Read> read) {
-    private static final int MAX_SHOWN = 6;
+    private static final int MAX_SHOWN = 5;
 
     /** Of several between two transactions, the first explains most. */
     enum Kind {
@@ -35,7 +35,7 @@ record Dependency(Kind kind, RecordedTxn from, RecordedTxn to, RecordedTxn reade
         Collections.rotate(
                 rotated, -1 - Lists.transform(cycle, Dependency::kind).lastIndexOf(Kind.READ_WRITE));
         List<RecordedTxn> involved = new ArrayList<>();
-        Lists.reverse(rotated).forEach(each -> involved.addAll(List.of(each.reader, each.from)));
+        cycle.forEach(each -> involved.addAll(List.of(each.reader, each.from)));
         Set<ByteString> keys = cycle.stream()
                 .flatMap(each -> each.read.stream())
                 .map(Read::key)

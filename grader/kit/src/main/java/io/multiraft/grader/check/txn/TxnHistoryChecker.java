@@ -93,7 +93,7 @@ public final class TxnHistoryChecker {
     }
 
     /** Like {@link #check()}, with another limit for each search and another unit of time. */
-    public void check(long maxSteps, TimeFormat times) {
+    void check(long maxSteps, TimeFormat times) {
         ReadAnalysis analysis = new ReadAnalysis(history);
         OrderSearch search = new OrderSearch(history, maxSteps);
         Optional<Anomaly> anomaly =
@@ -126,11 +126,13 @@ public final class TxnHistoryChecker {
                         txn.returnTime,
                         0,
                         "",
-                        txn.equals(anomaly.involved().get(0))
-                                ? anomaly.summary().shown()
-                                : ""))
+                        anomaly.problemOf(txn).shown()))
                 .toList();
         return new ExplainedHistory(
-                Text.format("txn-history.verdict"), anomaly.facts().shown(), operations, times);
+                Text.format("txn-history.verdict"),
+                Text.sentences(anomaly.facts(), times == TimeFormat.LINE_NUMBERS ? anomaly.lines() : Text.EMPTY)
+                        .shown(),
+                operations,
+                times);
     }
 }

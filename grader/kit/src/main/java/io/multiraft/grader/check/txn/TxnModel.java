@@ -80,7 +80,8 @@ final class TxnModel implements Model<List<TxnModel.Value>, Footprint, Boolean> 
     public Optional<List<Value>> step(List<Value> state, Footprint input, Optional<Boolean> output) {
         for (Read read : input.reads()) {
             Value value = state.get(keys.get(read.key()).index);
-            if (!(value.isUnread && !read.own().replaces() ? read.isNegated() : read.holds(value.bytes))) {
+            boolean seesUnread = value.isUnread && !read.own().replaces();
+            if (seesUnread ? !read.isNegated() : !read.holds(value.bytes)) {
                 return Optional.empty();
             }
         }
