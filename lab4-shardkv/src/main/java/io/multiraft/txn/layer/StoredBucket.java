@@ -40,8 +40,8 @@ final class StoredBucket implements Bucket {
         KvReply reply =
                 execute(value.isPresent() ? Operation.PUT : Operation.DELETE, key, value.orElse(ByteString.EMPTY));
         if (reply.getError() == ErrorCode.TOO_LARGE) {
-            throw new IllegalArgumentException("the store refuses more than " + reply.getLimitBytes()
-                    + " bytes: check all sizes before the first write");
+            throw new IllegalArgumentException("the store refuses more than " + (reply.getLimitBytes() >> 10)
+                    + " KiB: check all sizes before the first write");
         }
     }
 

@@ -125,7 +125,7 @@ public final class TxnModelTest extends ModelBasedTest<TxnStep> {
         if (step instanceof TxnStep.Resume resume) {
             List<TxnSender> held = senders().filter(TxnSender::isHeld).toList();
             if (!held.isEmpty()) {
-                resume(resume.sender().from(held), resume.once());
+                resume(resume.sender().from(held), resume.requests());
             }
         } else if (step instanceof TxnStep.Restart restart) {
             ControlledNode node = restart.bucket().from(buckets.leaders()).node;
@@ -166,9 +166,9 @@ public final class TxnModelTest extends ModelBasedTest<TxnStep> {
         }
     }
 
-    private void resume(TxnSender sender, boolean once) {
+    private void resume(TxnSender sender, int requests) {
         record(Text.of("txn.resumes", sender.node.address()));
-        sender.resume(once);
+        sender.resume(requests);
         pass(STEP_MICROS);
     }
 
@@ -208,8 +208,8 @@ public final class TxnModelTest extends ModelBasedTest<TxnStep> {
 
     private void endFaults() {
         IntStream.range(0, ScriptedBuckets.COUNT).filter(buckets::isDown).forEach(this::toggleOutage);
-        senders().filter(sender -> !sender.isHeld()).forEach(sender -> sender.resume(false));
-        senders().filter(TxnSender::isHeld).forEach(sender -> resume(sender, false));
+        senders().filter(sender -> !sender.isHeld()).forEach(sender -> sender.resume(0));
+        senders().filter(TxnSender::isHeld).forEach(sender -> resume(sender, 0));
     }
 
     private Optional<Integer> firstBucketWith(Predicate<Leftovers> condition) {

@@ -54,7 +54,8 @@ public enum TxnProfile {
                 case 3, 4 ->
                     steps.add(new TxnStep.Command(
                             pick(random).from(PLAIN), pick(random).from(keys())));
-                case 5, 6, 7, 8 -> steps.add(new TxnStep.Resume(pick(random), random.chancePermille(600)));
+                case 5, 6, 7, 8 ->
+                    steps.add(new TxnStep.Resume(pick(random), random.nextInt(3) * (1 + random.nextInt(2))));
                 case 9 -> steps.add(new TxnStep.Restart(pick(random)));
                 case 10 -> steps.add(new TxnStep.Outage(pick(random)));
                 default -> steps.add(new TxnStep.Recover(pick(random), mishap(random, 3, false)));

@@ -89,8 +89,8 @@ final class TxnSender implements Buckets {
         return !held.isEmpty() && !hasCrashed;
     }
 
-    void resume(boolean once) {
-        mishap = once ? new Mishap(Fate.DELAYED, requestCount + 1) : Mishap.NONE;
+    void resume(int requests) {
+        mishap = requests > 0 ? new Mishap(Fate.DELAYED, requestCount + requests) : Mishap.NONE;
         List<Runnable> released = List.copyOf(held);
         held.clear();
         released.forEach(node::run);

@@ -43,8 +43,8 @@ public sealed interface TxnStep {
     /** An idle client begins a plain command. */
     record Command(@Plain({"GET", "APPEND"}) Operation operation, String key) implements TxnStep {}
 
-    /** Ends the mishap of a sender. If {@code once}, its next request is delayed. */
-    record Resume(Pick sender, @Plain("false") boolean once) implements TxnStep {}
+    /** Ends the mishap of a sender. Unless {@code requests} is 0, it is delayed again after so many. */
+    record Resume(Pick sender, @Plain({"0", "1"}) int requests) implements TxnStep {}
 
     /** Another server takes over a bucket, with nothing but its replicated state. */
     record Restart(Pick bucket) implements TxnStep {}

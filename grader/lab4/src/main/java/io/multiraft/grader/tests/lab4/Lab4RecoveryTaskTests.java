@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.tests.lab4.TxnScripts.advance;
 import static io.multiraft.grader.tests.lab4.TxnScripts.begin;
 import static io.multiraft.grader.tests.lab4.TxnScripts.plain;
 import static io.multiraft.grader.tests.lab4.TxnScripts.recover;
 import static io.multiraft.grader.tests.lab4.TxnScripts.restart;
 import static io.multiraft.grader.tests.lab4.TxnScripts.resume;
+import static io.multiraft.grader.tests.lab4.TxnScripts.resumeSecond;
 import static io.multiraft.grader.tests.lab4.TxnScripts.toggleOutage;
 import static io.multiraft.grader.tests.lab4.TxnScripts.txn;
 
@@ -48,6 +50,11 @@ final class Lab4RecoveryTaskTests {
                     Fate.DELAYED,
                     recover(bucket),
                     begin(txn().put("d0", "B").get("d1")));
+            // the end of a recovery meets the client's next attempt
+            for (int requests = 1; requests <= 6; requests++) {
+                trial.atEachRequest(
+                        TWO_BUCKETS, Fate.DELAYED, recover(bucket, Fate.DELAYED, 2), advance(requests), resumeSecond());
+            }
             for (int request = 1; request <= 3; request++) {
                 trial.atEachRequest(TWO_BUCKETS, Fate.DELAYED, recover(bucket, Fate.DELAYED, request), resume());
                 trial.atEachRequest(

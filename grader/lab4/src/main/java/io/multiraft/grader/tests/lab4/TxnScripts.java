@@ -39,7 +39,16 @@ final class TxnScripts {
 
     /** The first sender that a mishap holds up goes on. */
     static TxnStep resume() {
-        return new TxnStep.Resume(Pick.FIRST, false);
+        return new TxnStep.Resume(Pick.FIRST, 0);
+    }
+
+    /** The same, but only for so many {@code requests}. */
+    static TxnStep advance(int requests) {
+        return new TxnStep.Resume(Pick.FIRST, requests);
+    }
+
+    static TxnStep resumeSecond() {
+        return new TxnStep.Resume(new Pick(1), 0);
     }
 
     static TxnStep restart(int bucket) {
