@@ -3,10 +3,10 @@ package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -20,43 +20,81 @@ final class ChangeList {
     private static final byte DELETE = 2;
     private static final byte DELETE_RANGE = 3;
 
-    private final ByteString.Output bytes = ByteString.newOutput();
-    private final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    private static final int MAX_VARINT_BYTES = 5;
+    private static final int INITIAL_BYTES = 4 << 10;
+
+    /** A buffer up to this size is reused for the next commit. */
+    private static final int MAX_REUSED_BYTES = 4 << 20;
+
+    private byte[] bytes = new byte[INITIAL_BYTES];
+    private int size;
 
     /** Adds a put, or a delete if {@code value} is absent. */
     void set(PhysicalKey key, Optional<ByteString> value) {
         add(value.isPresent() ? PUT : DELETE, key);
-        value.ifPresent(each -> write(() -> out.writeBytesNoTag(each)));
+        if (value.isPresent()) {
+            int offset = addOperand(value.get().size());
+            value.get().copyTo(bytes, offset);
+        }
     }
 
     /** Adds the deletion of a range. */
     void deleteRange(KeyRange range) {
         add(DELETE_RANGE, range.first());
-        write(() -> out.writeByteArrayNoTag(range.endExclusive().bytes()));
+        add(range.endExclusive());
     }
 
     private void add(byte kind, PhysicalKey key) {
-        write(() -> {
-            out.writeRawByte(kind);
-            out.writeByteArrayNoTag(key.bytes());
-        });
+        reserve(1);
+        bytes[size++] = kind;
+        add(key);
+    }
+
+    private void add(PhysicalKey key) {
+        int offset = addOperand(key.bytes().length);
+        System.arraycopy(key.bytes(), 0, bytes, offset, key.bytes().length);
+    }
+
+    /** Adds the length of an operand and room for its bytes, and returns the offset of that room. */
+    private int addOperand(int length) {
+        reserve(MAX_VARINT_BYTES + length);
+        int rest = length;
+        for (; rest >= 0x80; rest >>>= 7) {
+            bytes[size++] = (byte) (rest | 0x80);
+        }
+        bytes[size++] = (byte) rest;
+        size += length;
+        return size - length;
+    }
+
+    private void reserve(int count) {
+        if (count > bytes.length - size) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, count)));
+        }
     }
 
     /** Size in bytes so far. */
     int size() {
-        return out.getTotalBytesWritten();
+        return size;
     }
 
-    /** The encoded list. */
-    byte[] toBytes() {
-        write(out::flush);
-        return bytes.toByteString().toByteArray();
+    /** The encoded list; valid until the list changes. */
+    ByteBuffer encoded() {
+        return ByteBuffer.wrap(bytes, 0, size);
+    }
+
+    /** Removes all changes. */
+    void clear() {
+        size = 0;
+        if (bytes.length > MAX_REUSED_BYTES) {
+            bytes = new byte[INITIAL_BYTES];
+        }
     }
 
     /**
      * Applies an encoded list to the memtable.
      *
-     * @param encoded a list as returned by {@link #toBytes}
+     * @param encoded a list as returned by {@link #encoded}
      * @throws IOException if {@code encoded} is not a valid list
      */
     static void replay(byte[] encoded, Memtable memtable) throws IOException {
@@ -70,18 +108,6 @@ final class ChangeList {
                 case DELETE_RANGE -> memtable.deleteRange(new KeyRange(key, PhysicalKey.wrap(in.readByteArray())));
                 default -> throw new IOException("the write-ahead log contains a change of unknown kind " + kind);
             }
-        }
-    }
-
-    private interface Write {
-        void run() throws IOException;
-    }
-
-    private static void write(Write write) {
-        try {
-            write.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen in memory
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
-import java.util.NavigableMap;
 
 /**
  * A range of keys; {@code first <= endExclusive}.
@@ -31,10 +30,5 @@ record KeyRange(PhysicalKey first, PhysicalKey endExclusive) {
 
     boolean contains(PhysicalKey key) {
         return first.compareTo(key) <= 0 && key.compareTo(endExclusive) < 0;
-    }
-
-    /** A view of those {@code records} whose keys are in this range. */
-    <V> NavigableMap<PhysicalKey, V> subMapOf(NavigableMap<PhysicalKey, V> records) {
-        return records.subMap(first, true, endExclusive, false);
     }
 }

@@ -140,6 +140,11 @@ final class LevelDb implements AutoCloseable {
         }
     }
 
+    /** Whether an iterator or a snapshot is open. */
+    boolean hasReaders() {
+        return !openIterators.isEmpty() || hasSnapshots();
+    }
+
     boolean hasSnapshots() {
         return !openSnapshots.isEmpty();
     }

@@ -100,7 +100,7 @@ public final class LevelDbStorage implements DurableStorage {
     private CompletableFuture<Void> flush = CompletableFuture.completedFuture(null);
     private Throttle flushThrottle = Throttle.off();
     private long loggedBytesSinceFlush;
-    private ChangeList uncommittedChanges = new ChangeList();
+    private final ChangeList uncommittedChanges = new ChangeList();
     private boolean hasDurableWrites;
 
     /** Whether a commit has started a flush since the last {@link #reclaimSpace}, which then need not start another. */
@@ -262,7 +262,10 @@ public final class LevelDbStorage implements DurableStorage {
         db.requireOpen();
         cursorsOnMemtable.forEach(MergingCursor::copyMemtableIfOpen);
         cursorsOnMemtable.clear();
-        batch.operations().forEach(this::apply);
+        List<WriteBatch.Operation> operations = batch.operations();
+        for (int i = 0; i < operations.size(); i++) { // an iterator would be garbage, four times for each put
+            apply(operations.get(i));
+        }
         hasDurableWrites |= durability == Durability.DURABLE;
     }
 
@@ -279,12 +282,15 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private int getOrAssignNumber(String keyspace) {
-        return keyspaceNumbers.computeIfAbsent(keyspace, name -> {
-            lastKeyspaceNumber += KEYSPACE_NUMBER_STEP;
-            setNumber(name, Optional.of(lastKeyspaceNumber));
-            sentinelsAfter(lastKeyspaceNumber).forEach(sentinel -> set(sentinel, Optional.of(ByteString.EMPTY)));
-            return lastKeyspaceNumber;
-        });
+        Integer number = keyspaceNumbers.get(keyspace);
+        if (number != null) {
+            return number;
+        }
+        lastKeyspaceNumber += KEYSPACE_NUMBER_STEP;
+        keyspaceNumbers.put(keyspace, lastKeyspaceNumber);
+        setNumber(keyspace, Optional.of(lastKeyspaceNumber));
+        sentinelsAfter(lastKeyspaceNumber).forEach(sentinel -> set(sentinel, Optional.of(ByteString.EMPTY)));
+        return lastKeyspaceNumber;
     }
 
     private static List<PhysicalKey> sentinelsAfter(int number) {
@@ -434,10 +440,10 @@ public final class LevelDbStorage implements DurableStorage {
             Background.await(flush);
         }
         if (uncommittedChanges.size() > 0) {
-            log.append(uncommittedChanges.toBytes());
+            log.append(uncommittedChanges.encoded());
         }
         loggedBytesSinceFlush += uncommittedChanges.size();
-        uncommittedChanges = new ChangeList();
+        uncommittedChanges.clear();
         hasDurableWrites = false;
         if (flush.isDone() && isFlushDue() && (log.isNextSegmentReady() || isFlushOverdue())) {
             isBusy = true;
@@ -484,8 +490,9 @@ public final class LevelDbStorage implements DurableStorage {
         Background.await(flush); // if the previous flush has failed, its memtable and its segments must stay
         Memtable flushed = memtable;
         long checkpoint = log.segmentNumber();
+        // Only cursors and views can still need the oldest memtable, and each of them also reads LevelDB.
+        memtable = db.hasReaders() ? new Memtable() : immutableMemtable.recycle();
         immutableMemtable = flushed;
-        memtable = new Memtable();
         loggedBytesSinceFlush = 0;
         Throttle throttle = new Throttle(background.pause());
         flushThrottle = throttle;

@@ -104,19 +104,25 @@ final class LogFile {
      * @param offset offset at which the previous record ends
      */
     static ByteBuffer encode(byte[] record, int offset) {
-        int fragments = record.length / (BLOCK_BYTES - HEADER_BYTES) + 2;
-        ByteBuffer out = ByteBuffer.allocate(record.length + (fragments + 1) * HEADER_BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN);
+        return encode(ByteBuffer.wrap(record), offset, ByteBuffer.allocate(0));
+    }
+
+    /** Encodes the bytes of {@code record} up to its limit. Overwrites and returns {@code buffer} if they fit into it. */
+    static ByteBuffer encode(ByteBuffer record, int offset, ByteBuffer buffer) {
+        int fragments = record.limit() / (BLOCK_BYTES - HEADER_BYTES) + 2;
+        int maxBytes = record.limit() + (fragments + 1) * HEADER_BYTES;
+        ByteBuffer out = maxBytes <= buffer.capacity() ? buffer.clear() : ByteBuffer.allocate(maxBytes);
+        out.order(ByteOrder.LITTLE_ENDIAN);
         int from = 0;
         boolean first = true;
         do {
-            out.position(skipTrailer(offset + out.position()) - offset);
+            out.put(new byte[skipTrailer(offset + out.position()) - offset - out.position()]);
             int space = BLOCK_BYTES - (offset + out.position()) % BLOCK_BYTES - HEADER_BYTES;
-            int to = Math.min(from + space, record.length);
-            encodeFragment(out, typeOf(first, to == record.length), record, from, to);
+            int to = Math.min(from + space, record.limit());
+            encodeFragment(out, typeOf(first, to == record.limit()), record, from, to);
             first = false; // even if only the header fitted into the block
             from = to;
-        } while (from < record.length);
+        } while (from < record.limit());
         return out.flip();
     }
 
@@ -127,10 +133,10 @@ final class LogFile {
         return last ? LAST : MIDDLE;
     }
 
-    private static void encodeFragment(ByteBuffer out, int type, byte[] record, int from, int to) {
+    private static void encodeFragment(ByteBuffer out, int type, ByteBuffer record, int from, int to) {
         int start = out.position();
         out.position(start + Integer.BYTES);
-        out.putShort((short) (to - from)).put((byte) type).put(record, from, to - from);
+        out.putShort((short) (to - from)).put((byte) type).put(record.slice(from, to - from));
         out.putInt(start, Checksum.masked(out.duplicate().rewind(), start + HEADER_BYTES - 1, to - from + 1));
     }
 

@@ -3,6 +3,7 @@ package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Keys;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,9 @@ final class MemtableFlush {
     /** Batch size while the throttle is on. Large batches would delay the syncs of the write-ahead log. */
     private static final int THROTTLED_BATCH_BYTES = 32 << 10;
 
+    /** Approximate size of the Java objects of a record in a batch, without its key and its value. */
+    private static final int OVERHEAD_BYTES = 128;
+
     private final LevelDb db;
     private final DataDirectory directory;
     private final int maxBatchBytes;
@@ -26,6 +30,9 @@ final class MemtableFlush {
     private final SpaceReclaimer reclaimer;
     private final Map<PhysicalKey, Optional<ByteString>> batch = new LinkedHashMap<>();
     private long batchBytes;
+
+    /** The files of LevelDB before the last sync of its directory. */
+    private String[] syncedFiles;
 
     MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes, Throttle throttle, SpaceReclaimer reclaimer) {
         this.db = db;
@@ -41,7 +48,7 @@ final class MemtableFlush {
      */
     void write(Memtable memtable, long checkpoint) {
         memtable.deletedRanges().forEach(this::deleteRange);
-        memtable.entries().forEach((key, value) -> {
+        memtable.forEachEntry((key, value) -> {
             if (value.isPresent()) {
                 add(key, value);
             } else {
@@ -77,7 +84,9 @@ final class MemtableFlush {
 
     private void add(PhysicalKey key, Optional<ByteString> value) {
         batch.put(key, value);
-        batchBytes += Memtable.sizeOf(key, value);
+        batchBytes += OVERHEAD_BYTES
+                + key.bytes().length
+                + value.orElse(ByteString.EMPTY).size();
         if (batchBytes >= (throttle.isOn() ? THROTTLED_BATCH_BYTES : maxBatchBytes)) {
             writeBatch();
             throttle.pause();
@@ -87,8 +96,17 @@ final class MemtableFlush {
     private void writeBatch() {
         FreeSpace.require(directory.path());
         db.write(batch);
-        directory.syncDatabaseDirectory(); // in case LevelDB has just created a file
+        syncDirectoryIfChanged();
         batch.clear();
         batchBytes = 0;
+    }
+
+    /** LevelDB may just have created a file, always with a new name. A needless sync would delay those of commits. */
+    private void syncDirectoryIfChanged() {
+        String[] files = directory.databasePath().toFile().list();
+        if (files == null || !Arrays.equals(files, syncedFiles)) {
+            directory.syncDatabaseDirectory();
+            syncedFiles = files;
+        }
     }
 }

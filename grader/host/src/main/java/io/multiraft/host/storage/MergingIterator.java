@@ -22,7 +22,7 @@ final class MergingIterator implements RecordIterator {
         this.memtable = memtable;
         this.older = older;
         this.range = range;
-        this.entry = memtable.entries().ceilingEntry(range.first());
+        this.entry = memtable.ceilingEntry(range.first());
         this.olderRecord = nextOlderRecord();
     }
 
@@ -36,7 +36,7 @@ final class MergingIterator implements RecordIterator {
         while (entry != null && range.contains(entry.getKey()) && !hasOlderRecordBefore(entry.getKey())) {
             PhysicalKey key = entry.getKey();
             Optional<ByteString> value = entry.getValue();
-            entry = memtable.entries().higherEntry(key);
+            entry = memtable.ceilingEntry(key.successor());
             if (olderRecord.isPresent() && olderRecord.get().key().equals(key)) {
                 olderRecord = nextOlderRecord();
             }
@@ -51,7 +51,7 @@ final class MergingIterator implements RecordIterator {
 
     @Override
     public void seek(PhysicalKey key) {
-        entry = memtable.entries().ceilingEntry(key);
+        entry = memtable.ceilingEntry(key);
         if (hasOlderRecordBefore(key)) {
             older.seek(key);
             olderRecord = nextOlderRecord();

@@ -16,6 +16,9 @@ final class PhysicalKey implements Comparable<PhysicalKey> {
     private static final int PREFIX_BYTES = Integer.BYTES;
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    /** 2^64 divided by the golden ratio, which spreads similar keys evenly. */
+    private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
+
     /** Number of the keyspace that contains the engine's own records. */
     static final int ENGINE_KEYSPACE = 0;
 
@@ -73,17 +76,25 @@ final class PhysicalKey implements Comparable<PhysicalKey> {
 
     @Override
     public int compareTo(PhysicalKey other) {
+        return compareTo(other.bytes, 0, other.bytes.length);
+    }
+
+    /** Compares this key with the one that has {@code length} bytes at {@code offset} of {@code other}. */
+    int compareTo(byte[] other, int offset, int length) {
         // The memtable compares short keys all the time, so avoid the fixed cost of Arrays.compareUnsigned.
-        int length = Math.min(bytes.length, other.bytes.length);
-        int i = 0;
-        for (; i + Long.BYTES <= length; i += Long.BYTES) {
+        int lastWord = Math.min(bytes.length, length) - Long.BYTES;
+        if (lastWord < 0) {
+            return Arrays.compareUnsigned(bytes, 0, bytes.length, other, offset, offset + length);
+        }
+        for (int i = 0; ; i = Math.min(i + Long.BYTES, lastWord)) { // the last two words may overlap
             long word = (long) WORDS.get(bytes, i);
-            long otherWord = (long) WORDS.get(other.bytes, i);
+            long otherWord = (long) WORDS.get(other, offset + i);
             if (word != otherWord) {
                 return Long.compareUnsigned(word, otherWord);
+            } else if (i == lastWord) {
+                return bytes.length - length;
             }
         }
-        return Arrays.compareUnsigned(bytes, i, bytes.length, other.bytes, i, other.bytes.length);
     }
 
     @Override
@@ -93,7 +104,16 @@ final class PhysicalKey implements Comparable<PhysicalKey> {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        int lastWord = bytes.length - Long.BYTES;
+        if (lastWord < 0) {
+            return Arrays.hashCode(bytes);
+        }
+        long hash = 0;
+        for (int i = 0; i < bytes.length; i += Long.BYTES) {
+            hash = (hash + (long) WORDS.get(bytes, Math.min(i, lastWord))) * HASH_MULTIPLIER;
+            hash ^= hash >>> Integer.SIZE;
+        }
+        return (int) hash;
     }
 
     @Override

@@ -59,6 +59,9 @@ final class WriteAheadLog implements AutoCloseable {
     private final Background background;
     private Segment segment;
 
+    /** Reused for all records that fit, because less garbage means fewer pauses. */
+    private final ByteBuffer buffer = ByteBuffer.allocate(256 << 10);
+
     /** Fills the next file with zeros in the background, because this takes as long as many commits. */
     private CompletableFuture<Void> preallocation;
 
@@ -143,13 +146,13 @@ final class WriteAheadLog implements AutoCloseable {
      *
      * @param record an encoded {@link ChangeList}
      */
-    synchronized void append(byte[] record) {
+    synchronized void append(ByteBuffer record) {
         requireOpen();
         try {
-            ByteBuffer bytes = LogFile.encode(record, segment.end());
+            ByteBuffer bytes = LogFile.encode(record, segment.end(), buffer);
             if (segment.end() + bytes.remaining() > segment.header().size()) {
                 startNextSegment(bytes.remaining() + SEGMENT_OVERHEAD_BYTES);
-                bytes = LogFile.encode(record, segment.end());
+                bytes = LogFile.encode(record, segment.end(), buffer);
             }
             write(segment.file(), bytes, segment.end());
             segment.file().force(false);

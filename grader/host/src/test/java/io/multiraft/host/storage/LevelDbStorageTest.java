@@ -78,6 +78,24 @@ class LevelDbStorageTest {
     }
 
     @Test
+    void theMemoryOfAMemtableIsNotReusedWhileACursorOrAViewReadsIt() throws Exception {
+        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(10_000, 1), Runnable::run)) {
+            fill(storage, 0, 10);
+            try (Cursor cursor = storage.scan("raft")) {
+                storage.commit();
+                storage.commit();
+                assertThat(cursor).toIterable().hasSize(10);
+            }
+            fill(storage, 10, 20);
+            storage.commit();
+            try (StorageView view = storage.view()) {
+                storage.commit();
+                assertThat(keys(view, "raft")).hasSize(20);
+            }
+        }
+    }
+
+    @Test
     void aDeletedRangeIsRemovedFromLevelDbByTheNextFlush() throws Exception {
         int entries = 20_000;
         try (LevelDbStorage storage = open()) {
@@ -118,7 +136,7 @@ class LevelDbStorageTest {
     @Test
     void commitsWaitForAFlushOnlyIfTheMemtableIsTooLarge() throws Exception {
         Queue<Runnable> flushes = new ConcurrentLinkedQueue<>();
-        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(100_000, 100_000), flushes::add)) {
+        try (LevelDbStorage storage = open(new LevelDbStorage.Limits(100_000, 30_000), flushes::add)) {
             fill(storage, 0, 1_000);
             storage.commit();
             fill(storage, 1_000, 2_000);

@@ -23,6 +23,17 @@ class LogFileTest {
     private static final int FRAGMENT_HEADER = 7;
 
     @Test
+    void theOldContentOfAReusedBufferIsNotWritten() {
+        byte[] record = record(1, 100);
+        int offsetInTrailer = (32 << 10) - 3;
+        ByteBuffer used = ByteBuffer.wrap(record(2, 1_000));
+
+        assertThat(LogFile.encode(ByteBuffer.wrap(record), offsetInTrailer, used))
+                .isSameAs(used)
+                .isEqualTo(LogFile.encode(record, offsetInTrailer));
+    }
+
+    @Test
     void aFileThatIsEmptyOrContainsOnlyZerosEndsCleanly() {
         assertThat(LogFile.read(new byte[0]).tail()).isEqualTo(Tail.CLEAN);
         assertThat(LogFile.read(new byte[100_000]).tail()).isEqualTo(Tail.CLEAN);
