@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,11 +10,17 @@ import java.util.TreeSet;
 /** A node's timers by name, ordered by due time. Times are in microseconds of the node's clock. */
 public final class Timers {
     private final Map<String, Timer> byName = new HashMap<>();
-    private final TreeSet<Timer> byDueTime =
-            new TreeSet<>(Comparator.comparingLong(Timer::dueMicros).thenComparingLong(Timer::sequence));
+    private final TreeSet<Timer> byDueTime = new TreeSet<>();
     private long lastSequence;
 
-    private record Timer(String name, long dueMicros, long sequence) {}
+    private record Timer(String name, long dueMicros, long sequence) implements Comparable<Timer> {
+        @Override
+        public int compareTo(Timer other) {
+            return dueMicros == other.dueMicros
+                    ? Long.compare(sequence, other.sequence)
+                    : Long.compare(dueMicros, other.dueMicros);
+        }
+    }
 
     /** Sets a timer; replaces the one with the same name. */
     public void set(String name, long dueMicros) {

@@ -27,9 +27,11 @@ public final class JavaOptions {
 
         /**
          * With the usual inlining, the optimising compiler would take half of the processor time in the first minutes
-         * of a server. A large young generation makes its pauses rarer.
+         * of a server. A large young generation makes its pauses rarer. Without a lower tenuring threshold,
+         * each of the first 15 pauses would copy all objects of the start again.
          */
-        SERVER("-XX:+UseG1GC -Xms512m -Xmx1g -XX:NewSize=384m -XX:FreqInlineSize=100 -XX:InlineSmallCode=600"),
+        SERVER("-XX:+UseG1GC -Xms512m -Xmx1g -XX:NewSize=384m -XX:MaxTenuringThreshold=3"
+                + " -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -Dio.netty.leakDetection.level=disabled"),
 
         /** With {@code --isolated}, this process simulates all runs. */
         SIMULATION("-XX:+UseSerialGC -Xmx2g -XX:FreqInlineSize=100 -XX:InlineSmallCode=600"
