@@ -21,6 +21,7 @@ export const ARGUMENTS = {
   append: ['key', 'value'],
   get: ['key'],
   delete: ['key'],
+  txn: ['operations'],
   move: ['bucket', 'group'],
   join: ['group'],
   leave: ['group'],
@@ -75,13 +76,15 @@ function stateLines({ name, state }) {
 /**
  * @param {SimNode} node
  * @param {Record<string, string>} defaults
+ * @param {string[]} verbs
  */
-function commandForm(node, defaults) {
-  const inputs = [...new Set(node.commands.flatMap((verb) => ARGUMENTS[verb]))].map((name) =>
+function commandForm(node, defaults, verbs) {
+  if (!verbs.length) return undefined;
+  const inputs = [...new Set(verbs.flatMap((verb) => ARGUMENTS[verb]))].map((name) =>
     html('label', { class: 'faint' }, say(`argument.${name}`), html('input', { name, value: defaults[name], autocomplete: 'off' })),
   );
-  const buttons = node.commands.map((verb) => html('button', { value: verb }, verb));
-  const rows = buttons.length === 1 ? [[...inputs, ...buttons]] : [inputs, buttons];
+  const buttons = verbs.map((verb) => html('button', { value: verb }, verb));
+  const rows = node.commands.length === 1 ? [[...inputs, ...buttons]] : [inputs, buttons];
   return html('form', { 'data-node': node.name }, rows.map((row) => html('div', { class: 'row' }, row)));
 }
 
@@ -109,7 +112,7 @@ function card(node, defaults) {
     html('div', {}, stateLines(node), node.history.map((line) => html('p', { class: 'history' }, line))),
     html('p', { class: 'warning history' }, node.unreachable.length ? say('cut-off', { names: node.unreachable.join(' ') }) : ''),
     html('div', { class: 'row actions' }, timers.length ? html('span', { class: 'faint history' }, say('timers')) : undefined, timers),
-    html('div', {}, node.commands.length ? commandForm(node, defaults) : undefined),
+    html('div', {}, ...[false, true].map((isTxn) => commandForm(node, defaults, node.commands.filter((verb) => (verb === 'txn') === isTxn)))),
     node.server ? lineButton(say(power), `${power} ${node.name}`) : undefined,
   );
 }
@@ -139,7 +142,7 @@ function messageRow({ from, to, kind, text, selector, held, ineffective }) {
 function trafficRemark({ position: { nodes, messages, end }, task }) {
   if (messages.length) return messages.some(({ text }) => text.includes('@')) ? say('notation') : '';
   if (end || task?.showsCorrect) return '';
-  const waiting = nodes.find(({ server, timers }) => !server && timers.some(({ name }) => name === 'attempt'));
+  const waiting = nodes.find(({ server, timers }) => !server && timers.some(({ name }) => name.endsWith('attempt')));
   const advice = waiting ? say('client-waits', { name: waiting.name }) : say('no-messages');
   return nodes.some(({ unreachable }) => unreachable.length) ? `${say('lost-at-cut')} ${advice}` : advice;
 }
@@ -162,10 +165,12 @@ function newValue(view) {
  */
 export function drawSystem(view, ticked) {
   const { nodes, messages, moreMessages } = view.position;
-  const defaults = { key: 'k', value: newValue(view), bucket: '1', group: '1' };
+  const value = newValue(view);
+  const operations = view.keys.map((key) => `put ${key} ${value}`).join(' ') || 'get k';
+  const defaults = { key: 'k', value, bucket: '1', group: '1', operations };
   redraw('nodes', ...nodes.map((node) => card(node, defaults)));
   const keys = view.keys.map((key, bucket) => say('key-in-bucket', { key, bucket }));
-  redraw('legend', [say(view.system === 'sharded' ? 'sharded-legend' : 'log-legend'), ...keys].join(' '));
+  redraw('legend', [say(['sharded', 'transactions'].includes(view.system) ? 'sharded-legend' : 'log-legend'), ...keys].join(' '));
   const names = ticked.join(' ');
   const [label, settle] = ticked.length > 1 ? [say('settle-among', { names }), `settle ${names}`] : [say('settle'), 'settle'];
   redraw(

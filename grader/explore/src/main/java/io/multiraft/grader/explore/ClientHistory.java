@@ -5,17 +5,21 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.check.txn.TxnHistoryChecker;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +33,8 @@ final class ClientHistory {
     private static final long MAX_SEARCH_STEPS = 1_000_000;
 
     private final Findings findings;
-    private final boolean seesAllVersions;
+    private final SystemKind system;
+    private final TxnHistoryChecker transactions = new TxnHistoryChecker();
     private final KvHistoryChecker store = new KvHistoryChecker();
     private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS);
     private final List<KvCommand> commands = new ArrayList<>();
@@ -38,9 +43,8 @@ final class ClientHistory {
 
     private int pendingConfigCommands;
 
-    /** {@code seesAllVersions} says whether an oracle passes each configuration of the servers to {@link #configs}. */
-    ClientHistory(Findings findings, boolean seesAllVersions) {
-        this.seesAllVersions = seesAllVersions;
+    ClientHistory(Findings findings, SystemKind system) {
+        this.system = system;
         this.findings = findings;
     }
 
@@ -49,7 +53,32 @@ final class ClientHistory {
     }
 
     /** Records a call. Returns what records its result. */
+    Consumer<Object> recordCall(int client, Transaction transaction, LongSupplier clock) {
+        int number = transactions.recordCall(client, transaction, clock.getAsLong());
+        return result -> {
+            transactions.recordReturn(number, (TxnResult) result, clock.getAsLong());
+            checkTransactions();
+        };
+    }
+
+    private void checkTransactions() {
+        try {
+            transactions.check();
+        } catch (Violation found) {
+            findings.add(
+                    Harm.NOT_SERIALIZABLE, found.property(), found.finding().facts());
+        }
+    }
+
+    /** Records a call. Returns what records its result. */
     Consumer<Object> recordCall(int client, KvCommand command, LongSupplier clock) {
+        if (system == SystemKind.TRANSACTIONS) {
+            int number = transactions.recordCall(client, command, clock.getAsLong());
+            return result -> {
+                transactions.recordReturn(number, (KvResult) result, clock.getAsLong());
+                checkTransactions();
+            };
+        }
         commands.add(command);
         int operation = store.recordCall(client, command, clock.getAsLong());
         return result -> {
@@ -113,7 +142,8 @@ final class ClientHistory {
         changes += command.hasQuery() ? 0 : 1;
         return result -> {
             findings.passes(() -> operation.recordReturn((ConfigResult) result));
-            if (--pendingConfigCommands == 0 && seesAllVersions) {
+            // only there does an oracle pass each configuration of the servers to the checker
+            if (--pendingConfigCommands == 0 && system == SystemKind.CONFIG) {
                 findings.passes(configs::checkHistory);
             }
             changes -= result instanceof ConfigResult.Refused && !command.hasQuery() ? 1 : 0;

@@ -13,6 +13,7 @@ import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
@@ -21,6 +22,8 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnMessages;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -75,10 +78,10 @@ final class Commands {
                         node,
                         line.verb(),
                         words,
-                        history.map(known -> known.recordCall(
-                                Integer.parseInt(node.toString().substring(1)), command, simulation::nowMicros)));
+                        history.map(known -> known.recordCall(numberOf(node), command, simulation::nowMicros)));
                 submit(node, command.toByteString());
             }
+            case TXN -> transact(node, line, words);
             default -> {
                 ConfigCommand command =
                         configCommand(line, words.stream().map(Long::valueOf).toList());
@@ -86,6 +89,27 @@ final class Commands {
                 submit(node, command.toByteString());
             }
         }
+    }
+
+    private static int numberOf(SimNode client) {
+        return Integer.parseInt(client.toString().substring(1));
+    }
+
+    private void transact(SimNode client, Line line, List<String> words) {
+        Transaction transaction;
+        try {
+            transaction = TxnWords.parse(words);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidRunException(
+                    line.number(), Text.verbatim(e.getMessage()).capitalized().asSentence());
+        }
+        await(
+                client,
+                line.verb(),
+                words,
+                history.map(known -> known.recordCall(numberOf(client), transaction, simulation::nowMicros)));
+        ByteString request = TxnMessages.run(transaction.operations()).toByteString();
+        control.perform(() -> simulation.submit(client.address(), TransactionalClient.TASK, request, result -> {}));
     }
 
     private void propose(SimNode server, ByteString command) {

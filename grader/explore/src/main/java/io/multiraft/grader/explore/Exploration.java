@@ -53,7 +53,7 @@ final class Exploration {
     }
 
     private void boot() {
-        ClientHistory history = new ClientHistory(findings, start.setup().system() == SystemKind.CONFIG);
+        ClientHistory history = new ClientHistory(findings, start.setup().system());
         journal.follow(simulation);
         takeControl(Optional.of(history));
         // in a puzzle, the check of durability would give the answer away

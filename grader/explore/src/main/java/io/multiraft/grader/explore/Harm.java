@@ -12,7 +12,8 @@ public enum Harm {
     LOST_WRITE,
     DOUBLE_APPEND,
     EXTRA_VERSION,
-    TWO_OWNERS;
+    TWO_OWNERS,
+    NOT_SERIALIZABLE;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

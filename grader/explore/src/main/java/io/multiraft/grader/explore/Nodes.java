@@ -5,6 +5,7 @@ import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.campaign.ReplicaGroup;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
+import io.multiraft.grader.campaign.TxnRun;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
 import io.multiraft.grader.check.kv.StateOracle;
@@ -73,10 +74,14 @@ final class Nodes {
         ServiceOptions options = setup.hasSnapshots()
                 ? ServiceOptions.DEFAULT.withCompactAfterBytes(BYTES_PER_SNAPSHOT)
                 : ServiceOptions.DEFAULT;
-        if (kind == SystemKind.SHARDED) {
+        if (kind.isSharded()) {
             var topology = new SimulatedShardSystem.Topology(List.of(1L, 2L), setup.servers(), BUCKETS);
             var system = new SimulatedShardSystem(
-                    simulation, code, topology, ShardOptions.DEFAULT.withService(options), setup.servers());
+                    simulation,
+                    kind == SystemKind.TRANSACTIONS ? TxnRun.withTransactions(code) : code,
+                    topology,
+                    ShardOptions.DEFAULT.withService(options),
+                    setup.servers());
             system.bootConfigServers();
             system.bootGroups();
             shards = Optional.of(system);
@@ -128,6 +133,8 @@ final class Nodes {
                 ClientNode.ofStore(
                         simulation, address, () -> code.kvClient().create(serversOf("n"), KvClientOptions.DEFAULT));
             case CONFIG -> ClientNode.ofConfigServers(simulation, address, serversOf("n"));
+            case TRANSACTIONS ->
+                ClientNode.ofStore(simulation, address, () -> new TransactionalClient(code, serversOf("cfg")));
             case SHARDED ->
                 ClientNode.ofStore(
                         simulation,
@@ -177,6 +184,9 @@ final class Nodes {
             return List.of(Verb.PROPOSE);
         } else if (node.address().text().equals(ADMIN) || (isClient && kind == SystemKind.CONFIG)) {
             return List.of(Verb.MOVE, Verb.JOIN, Verb.LEAVE, Verb.QUERY);
+        }
+        if (isClient && kind == SystemKind.TRANSACTIONS) {
+            return List.of(Verb.PUT, Verb.APPEND, Verb.GET, Verb.DELETE, Verb.TXN);
         }
         return isClient ? List.of(Verb.PUT, Verb.APPEND, Verb.GET, Verb.DELETE) : List.of();
     }

@@ -74,7 +74,7 @@ public final class RunFile {
     /** A run of a new system. Sharded systems need a configuration before they do anything. */
     public static RunFile of(SystemKind system, int servers, boolean snapshots) {
         return new RunFile("system " + system.word() + " " + servers + (snapshots ? "\nsnapshots" : "")
-                + (system == SystemKind.SHARDED ? "\njoin " + Nodes.ADMIN + " 1 2\nrun 1000" : ""));
+                + (system.isSharded() ? "\njoin " + Nodes.ADMIN + " 1 2\nrun 1000" : ""));
     }
 
     /** A run without actions that begins after this event of a randomized run. */

@@ -11,12 +11,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The systems that can be explored, one for each lab. */
+/** The systems that can be explored: one for each lab, and that of lab 4 with its optional steps. */
 public enum SystemKind {
     RAFT(Layer.RAFT, 3),
     KV(Layer.KV, 3),
     CONFIG(Layer.CONFIG, 3),
-    SHARDED(Layer.SHARD, 1);
+    SHARDED(Layer.SHARD, 1),
+    TRANSACTIONS(Layer.SHARD, 1);
 
     private final Layer top;
     private final int defaultServers;
@@ -34,6 +35,15 @@ public enum SystemKind {
                 .findFirst();
     }
 
+    /** The system that runs the code of {@code step}. */
+    public static Optional<SystemKind> of(String lab, String step) {
+        return step.matches("4[E-G]") ? Optional.of(TRANSACTIONS) : find(lab);
+    }
+
+    boolean isSharded() {
+        return top == Layer.SHARD;
+    }
+
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -49,7 +59,7 @@ public enum SystemKind {
 
     /** A short key in each bucket; none unless the system is sharded. */
     public List<String> keyOfEachBucket() {
-        return IntStream.range(0, this == SHARDED ? Nodes.BUCKETS : 0)
+        return IntStream.range(0, isSharded() ? Nodes.BUCKETS : 0)
                 .mapToObj(bucket -> "kmxyz"
                         .chars()
                         .mapToObj(Character::toString)

@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
 
 /** The first word of a line in a {@link RunFile}, and the words that may follow it. */
 enum Verb {
-    SYSTEM("raft|kv|config|sharded [1.." + RunFile.MAX_SERVERS + "]", "\\S+( [1-" + RunFile.MAX_SERVERS + "])?"),
+    SYSTEM(
+            "raft|kv|config|sharded|transactions [1.." + RunFile.MAX_SERVERS + "]",
+            "\\S+( [1-" + RunFile.MAX_SERVERS + "])?"),
     SNAPSHOTS("", ""),
     PUZZLE("NAME", "\\S+"),
     FROM("EVENT", "\\d{1,10}"),
@@ -27,6 +29,7 @@ enum Verb {
     PUT("CLIENT KEY VALUE", "\\S+ \\S+ \\S+"),
     APPEND("CLIENT KEY VALUE", "\\S+ \\S+ \\S+"),
     DELETE("CLIENT KEY", "\\S+ \\S+"),
+    TXN("CLIENT OPERATION…", "\\S+ .+"),
     JOIN("CLIENT GID…", Words.GROUPS),
     LEAVE("CLIENT GID…", Words.GROUPS),
     MOVE("CLIENT BUCKET GID", "\\S+ \\d{1,9} \\d{1,18}"),

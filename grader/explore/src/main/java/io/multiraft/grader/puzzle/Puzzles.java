@@ -92,7 +92,7 @@ public final class Puzzles {
         LabStep step = Line.choose(0, rule.split("\\.", 2)[0], LabStep.ALL, LabStep::name);
         RunFile setup = table.has("setup")
                 ? new RunFile(required(table, "setup"))
-                : RunFile.of(SystemKind.find(step.lab()).orElse(SystemKind.RAFT));
+                : RunFile.of(SystemKind.of(step.lab(), step.name()).orElse(SystemKind.RAFT));
         int level = LEVELS.indexOf(oneOf(table.path("level").asText("medium"), LEVELS)) + 1;
         String points = table.path("points").asText(Integer.toString(level));
         if (!points.matches("\\d{1,6}")) {

@@ -124,8 +124,7 @@ class ExplorationTest {
     /** Chooses among the actions that a position offers, and checks that none of them ends the run. */
     static RunFile randomRun(SystemKind system, int seed, int length) {
         SimRandom random = SimRandom.of(seed, 1);
-        RunFile run = RunFile.of(
-                system, pick(random, List.of(1, 2, 3, 3, system == SystemKind.SHARDED ? 1 : 5)), seed % 3 == 0);
+        RunFile run = RunFile.of(system, pick(random, List.of(1, 2, 3, 3, system.isSharded() ? 1 : 5)), seed % 3 == 0);
         Exploration exploration = new Exploration(Start.of(REFERENCE, run), CODE);
         exploration.begin();
         run.actions().forEach(exploration::perform);
@@ -170,6 +169,7 @@ class ExplorationTest {
                     case "propose" -> random.chancePermille(100) ? key : value;
                     case "put", "append" -> key + value;
                     case "get", "delete" -> key;
+                    case "txn" -> "get k append x" + value + " get m append " + key + value;
                     case "move" -> random.nextInt(3) + " " + random.nextInt(1, 3);
                     case "query" -> pick(random, List.of("", "1", "4"));
                     default -> pick(random, List.of("1", "2", "1 2"));

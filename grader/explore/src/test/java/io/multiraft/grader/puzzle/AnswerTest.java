@@ -46,7 +46,7 @@ class AnswerTest {
         Function<String, Answer> play = text -> Answer.of(PUZZLES.named(name), new RunFile(text), CODE, PLAYER);
         String text = answerTo(name).text();
         String withoutFaults = text.lines()
-                .filter(line -> line.matches("(propose|put|append|get|join|leave|move|query) .*"))
+                .filter(line -> line.matches("(propose|put|append|get|txn|join|leave|move|query) .*"))
                 .collect(Collectors.joining("\nrun 500\n", "run 500\n", "\nrun 2000"));
 
         Answer answer = play.apply(text);

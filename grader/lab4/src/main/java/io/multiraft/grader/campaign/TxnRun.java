@@ -79,7 +79,7 @@ public final class TxnRun extends ReplicatedRun {
         });
     }
 
-    private static Implementations withTransactions(Implementations code) {
+    public static Implementations withTransactions(Implementations code) {
         ShardFactory shard = code.transactions().around(code.shard());
         return new Implementations(type -> type == ShardFactory.class ? shard : code.factory(type));
     }

@@ -138,7 +138,7 @@ public final class RunSession {
         Schedule schedule = open.schedule().get().schedule();
         return new Start(
                 new Grading(home, choice, 1, 1, (completed, total, events) -> {}).classesFor(test),
-                RunFile.of(SystemKind.find(test.lab()).orElseThrow()),
+                RunFile.of(SystemKind.of(test.lab(), test.step()).orElseThrow()),
                 new Start.Fork(test.method(), schedule, run.firstEvent().orElseThrow()),
                 null,
                 false);

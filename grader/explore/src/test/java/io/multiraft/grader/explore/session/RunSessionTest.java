@@ -96,7 +96,7 @@ class RunSessionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1C, propose n1 x", "2C, put me k x", "3C, move me 0 1", "4D, put me k x"})
+    @CsvSource({"1C, propose n1 x", "2C, put me k x", "3C, move me 0 1", "4D, put me k x", "4G, txn me put k x get m"})
     void aRandomizedRunContinuesAfterAnyEvent(String step, String command) throws ReflectiveOperationException {
         OpenRun open = new OpenRun(folder.resolve("my.run"), RunFile.fromEvent(0), Optional.of(scheduleOf(step)));
         RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open);

@@ -62,7 +62,10 @@ class HandoutPicturesTest {
             shard("4A", "sb-10-trusts-client-config-version", "B g1 g2 A", ShardFailures::writeToWrongGroup),
             shard("4B", "sm-13-bucket-sent-too-early", "A g1 g2 B", ShardFailures::writeLostInHandover),
             shard("4C", "sm-20-no-partial-serving", "g1 g2 A", ShardFailures::oneBucketBlocksAll),
-            shard("4D", "sg-56-deletion-scheduled-with-first-chunk", "g1 g2", ShardFailures::copyDeletedTooEarly));
+            shard("4D", "sg-56-deletion-scheduled-with-first-chunk", "g1 g2", ShardFailures::copyDeletedTooEarly),
+            txn("4E", "tx-01-failure-keeps-writes", "A g1 B", TxnFailures::failedTransactionWrites),
+            txn("4F", "tx-17-plain-get-ignores-locks", "A g1 g2 B", TxnFailures::halfOfATransferIsVisible),
+            txn("4G", "tx-40-bucket-aborts-alone", "A g1 g2 B", TxnFailures::halfOfATransferIsLost));
 
     private static Picture raft(String step, String mutant, Predicate<RaftFailures> script) {
         return new Picture(step, mutant, "n1 n2 n3", run -> script.test(new RaftFailures(run)));
@@ -78,6 +81,10 @@ class HandoutPicturesTest {
 
     private static Picture shard(String step, String mutant, String columns, Predicate<ShardFailures> script) {
         return new Picture(step, mutant, columns, run -> script.test(new ShardFailures(run)));
+    }
+
+    private static Picture txn(String step, String mutant, String columns, Predicate<TxnFailures> script) {
+        return new Picture(step, mutant, columns, run -> script.test(new TxnFailures(run)));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
+import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -18,6 +19,9 @@ import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.txn.layer.TxnCommands;
+import io.multiraft.txn.rpc.TxnRequest;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The few fields of a message that a picture shows. */
@@ -25,7 +29,25 @@ final class MessageLabels {
     private MessageLabels() {}
 
     static Words of(Message message) {
-        return message.isReply() ? ofReply(message) : ofRequest(message);
+        return Optional.of(message.isReply() ? message.request() : message)
+                .filter(request -> kindOf(request).equals("ShardKvService"))
+                .flatMap(request -> TxnCommands.requestIn(
+                        request.parse(ShardRequest.parser()).getCommand()))
+                .map(request -> Words.of(
+                        message.isReply()
+                                ? TxnCommands.replyIn(message.parse(KvReply.parser()))
+                                        .getStatus()
+                                        .name()
+                                : ofTransaction(request)))
+                .orElseGet(() -> message.isReply() ? ofReply(message) : ofRequest(message));
+    }
+
+    private static String ofTransaction(TxnRequest request) {
+        String decision = request.getCommit() ? "commit" : "abort";
+        return request.getType() + " "
+                + (request.getOperationsCount() == 0
+                        ? decision
+                        : TxnText.of(request.getOperationsList()).toString().replace("\"", ""));
     }
 
     private static Words ofRequest(Message message) {

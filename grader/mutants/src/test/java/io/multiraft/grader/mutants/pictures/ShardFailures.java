@@ -6,10 +6,12 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.ShardFactory;
 import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.ShardServer;
@@ -115,7 +117,11 @@ final class ShardFailures {
     }
 
     private void boot(ShardOptions options) {
-        ShardLayers layers = new ShardLayers(run.code.raft(), run.code.service(), run.code.kvStore(), run.code.shard());
+        boot(options, run.code.shard());
+    }
+
+    void boot(ShardOptions options, ShardFactory shard) {
+        ShardLayers layers = new ShardLayers(run.code.raft(), run.code.service(), run.code.kvStore(), shard);
         for (long gid : List.of(1L, 2L)) {
             Address server = new Address("g" + gid);
             run.boot(server, report -> new ShardServer(layers, gid, List.of(server), ConfigFailures.SERVERS, options));
@@ -133,19 +139,23 @@ final class ShardFailures {
         run.pass(1_000);
     }
 
-    private static int bucketOf(String key) {
+    static int bucketOf(String key) {
         return Key2BucketID.of(ByteString.copyFromUtf8(key), ConfigFailures.BUCKETS);
     }
 
-    private String execute(String client, String group, Operation operation, String key, String value) {
+    String execute(String client, String group, Operation operation, String key, String value) {
+        return MessageLabels.resultOf(execute(client, group, KvCommands.command(operation, key, value)));
+    }
+
+    KvReply execute(String client, String group, KvCommand command) {
         ShardRequest request = ShardRequest.newBuilder()
                 .setConfigVersion(version)
                 .setClientId(client.hashCode())
                 .setSequence(run.nextSequence())
-                .setCommand(KvCommands.command(operation, key, value))
+                .setCommand(command)
                 .build();
         ScriptedPeer.Call call = run.send(client, group, ShardKvServiceGrpc.getDoCommandMethod(), request);
-        return MessageLabels.resultOf(run.await(call, KvReply.parser()).orElseThrow());
+        return run.await(call, KvReply.parser()).orElseThrow();
     }
 
     private void showBucketOf(String key) {
