@@ -167,7 +167,9 @@ final class Member {
 
     /** Whether to accept a stream with this header. */
     boolean accepts(Greeting header) {
-        if (!isFromMember(header)) {
+        if (isCallToSelf(header)) {
+            return true;
+        } else if (!isFromMember(header)) {
             return Conflict.betweenGroups(identity, header.getIdentity()).isEmpty();
         }
         Identity sender = header.getIdentity();
@@ -179,6 +181,18 @@ final class Member {
             return false;
         }
         return !Identities.knowsRemovalOf(identity, sender.getAddress());
+    }
+
+    /**
+     * A node may be a client of its own group. A call that was meant for a peer does not count: after a wrong route, the
+     * node would get its own vote twice.
+     */
+    private boolean isCallToSelf(Greeting header) {
+        String to = header.getTo();
+        return header.getIdentity().getDirectory().equals(identity.getDirectory())
+                && header.getIdentity().getStartIdsList().equals(identity.getStartIdsList())
+                && (to.equals(identity.getAddress())
+                        || (identity.getListedAddressesList().contains(to) && !isPeer(to)));
     }
 
     /** Whether to accept a stream without a header. Among migrated members, one may still run an earlier release. */

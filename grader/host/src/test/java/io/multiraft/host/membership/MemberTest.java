@@ -29,6 +29,15 @@ class MemberTest {
     }
 
     @Test
+    void aServerCanCallItselfButNotInThePlaceOfAPeer() {
+        group.start(1, 2, 3);
+
+        assertThat(group.talk(1, 1)).isTrue();
+        assertThat(group.talk(1, 1, 2)).isFalse();
+        assertThat(group.talk(1, 1, 4)).isFalse();
+    }
+
+    @Test
     void aMajorityFormsAClusterAndALateMemberJoinsIt() {
         group.start(3);
         assertThat(group.warnings).singleElement().asString().contains("does not vote", "Start 1, 2");

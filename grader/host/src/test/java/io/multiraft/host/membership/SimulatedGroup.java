@@ -130,6 +130,11 @@ final class SimulatedGroup {
 
     /** Whether the running servers would accept a stream from one to the other. */
     boolean talk(int from, int to) {
+        return talk(from, to, to);
+    }
+
+    /** The same for a stream that was meant for the server {@code addressee}. */
+    boolean talk(int from, int to, int addressee) {
         return running.containsKey(from)
                 && running.containsKey(to)
                 && running.get(to)
@@ -137,7 +142,7 @@ final class SimulatedGroup {
                         .accepts(running.get(from)
                                 .member
                                 .greeting()
-                                .setTo(Integer.toString(to))
+                                .setTo(Integer.toString(addressee))
                                 .build());
     }
 
