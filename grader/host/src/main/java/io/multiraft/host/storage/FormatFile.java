@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * <pre>
  * multi-raft data directory
- * version 6
+ * version 7
  * node kv 1
  * migrating from 3
  * </pre>

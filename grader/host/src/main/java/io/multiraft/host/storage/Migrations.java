@@ -14,11 +14,14 @@ import java.util.function.Consumer;
  */
 final class Migrations {
     /** The format that this program writes. */
-    static final int CURRENT_FORMAT = 6;
+    static final int CURRENT_FORMAT = 7;
 
     /** One step for each format that a release has written, oldest first. Formats 1, 2 and 4 were never released. */
-    static final List<Step> STEPS =
-            List.of(new Step(3, 5, Format3Migration::apply), new Step(5, 6, IdentityRecord::migrate));
+    static final List<Step> STEPS = List.of(
+            new Step(3, 5, Format3Migration::apply),
+            new Step(5, 6, IdentityRecord::migrate),
+            // nothing changes, but a program that knows only format 6 would skip the transactions in a log
+            new Step(6, 7, (directory, storage) -> {}));
 
     /** Turns data of the format {@code from} into data of the format {@code to}. */
     record Step(int from, int to, Change change) {}
