@@ -16,6 +16,8 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
 import io.multiraft.node.Services;
 import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.storage.MemoryStorage;
+import io.multiraft.storage.Storage;
 import io.multiraft.txn.rpc.TxnReply;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -64,8 +66,16 @@ final class Router {
     }
 
     private final class ExchangingContext extends PartContext {
+        /** A client may keep its id here. It must not share it with another, or keep it across a restart. */
+        private final Storage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
+
         ExchangingContext(NodeContext context, String name) {
             super(context, name);
+        }
+
+        @Override
+        public Storage storage() {
+            return storage;
         }
 
         @Override

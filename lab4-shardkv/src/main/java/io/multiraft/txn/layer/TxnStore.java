@@ -82,7 +82,7 @@ public final class TxnStore implements Application<KvCommand> {
     /** The reply to a plain command that does not reach the store. */
     private Optional<ByteString> intercept(KvCommand command, StateReader state) {
         if (command.getOperation() == Operation.GET && command.getValue().startsWith(TxnCommands.INSPECTION)) {
-            Leftovers page = leftoversOf(state, command.getValue().substring(TxnCommands.INSPECTION.size()));
+            Leftovers page = inspect(state, command.getValue().substring(TxnCommands.INSPECTION.size()));
             return Optional.of(TxnCommands.replyWith(TxnCommands.INSPECTION.concat(page.toByteString()))
                     .toByteString());
         }
@@ -92,6 +92,17 @@ public final class TxnStore implements Application<KvCommand> {
             return Optional.of(WAIT);
         }
         return Optional.empty();
+    }
+
+    private static Leftovers inspect(StateReader state, ByteString cursor) {
+        try {
+            return leftoversOf(state, cursor);
+        } catch (UnsupportedOperationException | TodoException e) {
+            if (new TxnTables(state).lockCount() > 0) {
+                throw e;
+            }
+            return Leftovers.getDefaultInstance(); // without transactions, the state of a bucket need not support scans
+        }
     }
 
     private boolean mustWait(KvCommand command, Lock lock) {
