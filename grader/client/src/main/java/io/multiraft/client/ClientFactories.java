@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
+import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.RetryingConfigClient;
-import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.shard.ShardClientFactory;
+import io.multiraft.txn.TxnFactory;
+import io.multiraft.txn.layer.NoTransactions;
+import io.multiraft.txn.layer.TxnLayer;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 
@@ -21,17 +24,33 @@ final class ClientFactories {
 
     private ClientFactories() {}
 
-    static Supplier<KvClient> forGroup(ServerProbe.Group group, KvClientOptions options) {
+    static KeyValueStore open(ServerProbe.Group group, int sessions, KvClientOptions options) {
         if (group.kind().equals(KvLayers.KIND)) {
             KvClientFactory factory = find(KvClientFactory.class, REFERENCE + "lab2.ClientFactory");
-            return () -> factory.create(group.members(), options);
+            return KeyValueStore.open(() -> factory.create(group.members(), options), sessions, options.deadline());
         } else if (group.kind().equals(ConfigLayers.KIND)) {
             ShardClientFactory factory = find(ShardClientFactory.class, REFERENCE + "lab4.RoutingClientFactory");
-            return () -> factory.create(
-                    RetryingConfigClient.learningServers(group.members(), ConfigClientOptions.DEFAULT), options);
+            TxnLayer layer = new TxnLayer(transactionsOf(factory), factory);
+            Supplier<ConfigClient> configClients = () -> RetryingConfigClient.learningServers(
+                    group.members(), ConfigClientOptions.DEFAULT.withDeadline(options.deadline()));
+            return KeyValueStore.open(
+                    () -> factory.create(configClients.get(), options),
+                    () -> layer.client(configClients.get(), options),
+                    sessions,
+                    options.deadline());
         }
         throw new CommandFailedException(group.members() + " are " + group.kind()
                 + " servers: name the config servers of a sharded cluster, or the servers of a single group of lab 2");
+    }
+
+    /** The coordinator comes from the same code as the client, because its protocol must be that of the servers. */
+    private static TxnFactory transactionsOf(ShardClientFactory clients) {
+        if (clients instanceof TxnFactory provided) {
+            return provided;
+        }
+        return clients.getClass().getName().startsWith(REFERENCE)
+                ? instantiate(TxnFactory.class, REFERENCE + "lab4.TransactionFactory")
+                : new NoTransactions();
     }
 
     private static <F> F find(Class<F> type, String reference) {

@@ -9,6 +9,10 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.layer.TxnClient;
+import io.multiraft.txn.rpc.TxnOperation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +31,8 @@ import java.util.stream.Stream;
  * that each command takes effect at most once.
  *
  * <p>Any number of threads can share one connection. Commands on the same key are sent one after the other, in the
- * order of the calls; commands on different keys run concurrently. Strings are stored in UTF-8.
+ * order of the calls; commands on different keys run concurrently. A transaction counts as a command on each of its
+ * keys. Strings are stored in UTF-8.
  *
  * <p>A command without a result throws a {@link StoreException}, or its future fails with one. Callbacks of futures may
  * call any method of this class. Cancelling a future does not withdraw its command.
@@ -66,21 +71,34 @@ public final class KeyValueStore implements AutoCloseable {
     public static KeyValueStore connect(String addresses, Duration timeout) {
         requireValid(timeout);
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
-        return open(ClientFactories.forGroup(ServerProbe.ask(addresses, timeout), options), DEFAULT_SESSIONS, timeout);
+        return ClientFactories.open(ServerProbe.ask(addresses, timeout), DEFAULT_SESSIONS, options);
     }
 
     /**
-     * Runs clients that the caller creates. Does not wait for any server.
+     * Runs clients that the caller creates, without transactions. Does not wait for any server.
      *
      * @param clients creates a client that has not been started, and whose deadline is {@code timeout}
      * @param sessions how many clients to create, and thus how many commands can be in progress
      * @throws CommandFailedException if the code of a client throws at its start
      */
     public static KeyValueStore open(Supplier<KvClient> clients, int sessions, Duration timeout) {
+        return openSessions(clients, Stream.empty(), sessions, timeout);
+    }
+
+    /** Like {@link #open(Supplier, int, Duration)}, with transactions. */
+    public static KeyValueStore open(
+            Supplier<KvClient> clients, Supplier<TxnClient> txnClients, int sessions, Duration timeout) {
+        return openSessions(clients, Stream.generate(txnClients), sessions, timeout);
+    }
+
+    private static KeyValueStore openSessions(
+            Supplier<KvClient> clients, Stream<TxnClient> txnClients, int sessions, Duration timeout) {
         requireValid(timeout);
         Preconditions.checkArgument(sessions > 0, "the number of sessions must be positive, not %s", sessions);
-        return new KeyValueStore(
-                new SessionPool(Stream.generate(clients).limit(sessions).toList(), timeout));
+        return new KeyValueStore(new SessionPool(
+                Stream.generate(clients).limit(sessions).toList(),
+                txnClients.limit(sessions).toList(),
+                timeout));
     }
 
     private static void requireValid(Duration timeout) {
@@ -171,6 +189,45 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     /**
+     * Executes all operations of {@code transaction} or none. Needs a sharded cluster with the steps 4E to 4G.
+     *
+     * @return {@link TxnResult.Committed} or {@link TxnResult.ConditionFailed}; all other results become exceptions
+     */
+    public TxnResult transact(Transaction transaction) {
+        return requireExecuted(transaction, sessions.await(sessions.submit(transaction)));
+    }
+
+    /** Like {@link #transact}, without waiting. */
+    public CompletableFuture<TxnResult> transactAsync(Transaction transaction) {
+        return start(transaction, Function.identity());
+    }
+
+    /** In one transaction, sets {@code key} to {@code value} if it has the {@code expected} one. Returns whether it had. */
+    public boolean compareAndSet(String key, String expected, String value) {
+        return compareAndSet(utf8(key), utf8(expected), utf8(value));
+    }
+
+    /** Like {@link #compareAndSet(String, String, String)}, for any bytes. */
+    public boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
+        return transact(conditionalPut(key, expected, value)) instanceof TxnResult.Committed;
+    }
+
+    /** Like {@link #compareAndSet(String, String, String)}, without waiting. */
+    public CompletableFuture<Boolean> compareAndSetAsync(String key, String expected, String value) {
+        return compareAndSetAsync(utf8(key), utf8(expected), utf8(value));
+    }
+
+    /** Like {@link #compareAndSet(byte[], byte[], byte[])}, without waiting. */
+    public CompletableFuture<Boolean> compareAndSetAsync(byte[] key, byte[] expected, byte[] value) {
+        return start(conditionalPut(key, expected, value), TxnResult.Committed.class::isInstance);
+    }
+
+    /** Like {@link #execute(KvCommand)}, for a transaction: returns any {@link TxnResult}. */
+    public CompletableFuture<TxnResult> execute(Transaction transaction) {
+        return forProgram(sessions.submit(transaction).result());
+    }
+
+    /**
      * Executes any command, and returns what the lab's client reports, including {@link KvResult.TooLarge} and
      * {@link KvResult.GaveUp}. The future fails only if there is no such report.
      */
@@ -199,6 +256,12 @@ public final class KeyValueStore implements AutoCloseable {
                 .thenApply(result -> conversion.apply(requireExecuted(command, result))));
     }
 
+    private <T> CompletableFuture<T> start(Transaction transaction, Function<TxnResult, T> conversion) {
+        return forProgram(sessions.submit(transaction)
+                .result()
+                .thenApply(result -> conversion.apply(requireExecuted(transaction, result))));
+    }
+
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private <T> CompletableFuture<T> forProgram(CompletableFuture<T> onEventLoop) {
         CompletableFuture<T> future = new CompletableFuture<>();
@@ -222,9 +285,37 @@ public final class KeyValueStore implements AutoCloseable {
             throw new CommandFailedException(
                     "the key or the resulting value is too large: the limit is " + tooLarge.limitBytes() + " bytes");
         } else if (result instanceof KvResult.GaveUp gaveUp) {
-            throw StoreException.afterSending(command, "no result: " + gaveUp.reason(), null);
+            throw StoreException.afterSending(
+                    command.getOperation() == Operation.GET, "no result: " + gaveUp.reason(), null);
         }
         return result;
+    }
+
+    private static TxnResult requireExecuted(Transaction transaction, TxnResult result) {
+        if (result instanceof TxnResult.TooLarge tooLarge) {
+            throw new CommandFailedException(
+                    "a key, a resulting value, the transaction or what it reads or writes is too large: the limit is "
+                            + tooLarge.limitBytes() + " bytes");
+        } else if (result instanceof TxnResult.TooManyOperations tooMany) {
+            throw new CommandFailedException(
+                    "the transaction has too many operations: the limit is " + tooMany.limit());
+        } else if (result instanceof TxnResult.Unsupported unsupported) {
+            throw new CommandFailedException(unsupported.reason()
+                    + "; use a sharded cluster and a client with the steps 4E to 4G, such as the reference");
+        } else if (result instanceof TxnResult.Aborted aborted) {
+            throw new CommandFailedException("the transaction was aborted: " + aborted.reason());
+        } else if (result instanceof TxnResult.Unknown unknown) {
+            throw StoreException.afterSending(
+                    SessionPool.isReadOnly(transaction), "no result: " + unknown.reason(), null);
+        }
+        return result;
+    }
+
+    private static Transaction conditionalPut(byte[] key, byte[] expected, byte[] value) {
+        ByteString name = ByteString.copyFrom(key);
+        return Transaction.EMPTY
+                .with(TxnOperation.Kind.EXPECT, name, Optional.of(ByteString.copyFrom(expected)))
+                .with(TxnOperation.Kind.PUT, name, Optional.of(ByteString.copyFrom(value)));
     }
 
     private static KvCommand command(Operation operation, byte[] key, byte[] value) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
-import io.multiraft.kv.rpc.KvCommand;
-import io.multiraft.kv.rpc.Operation;
-
 /** A call of a {@link KeyValueStore} has no result. The subclass says whether it may have changed the store. */
 public abstract sealed class StoreException extends RuntimeException
         permits CommandFailedException, UnknownOutcomeException {
@@ -14,8 +11,8 @@ public abstract sealed class StoreException extends RuntimeException
     }
 
     /** For a command that may have reached a server. {@code cause} may be null. */
-    static StoreException afterSending(KvCommand command, String reason, Throwable cause) {
-        return command.getOperation() == Operation.GET
+    static StoreException afterSending(boolean isReadOnly, String reason, Throwable cause) {
+        return isReadOnly
                 ? new CommandFailedException(reason, cause)
                 : new UnknownOutcomeException(reason + "; the write may still take effect", cause);
     }

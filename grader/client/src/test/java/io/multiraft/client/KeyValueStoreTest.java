@@ -5,15 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
+import io.multiraft.config.ConfigClient;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvCommands;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.TodoException;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
+import io.multiraft.txn.Buckets;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnCoordinator;
+import io.multiraft.txn.TxnFactory;
+import io.multiraft.txn.TxnParticipant;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.layer.TxnLayer;
+import io.multiraft.txn.rpc.TxnRecord;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -162,6 +178,105 @@ class KeyValueStoreTest {
             assertThatThrownBy(() -> store.put("k", "2"))
                     .isInstanceOf(CommandFailedException.class)
                     .hasCause(todo);
+        }
+    }
+
+    /** Runs each transaction as a scripted command whose value is {@code txn}, and then reports {@code result}. */
+    private KeyValueStore openWithTransactions(TxnResult result, Function<KvCommand, Optional<KvResult>> results) {
+        TxnFactory factory = new TxnFactory() {
+            @Override
+            public TxnParticipant participant(KvLimits limits) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public TxnCoordinator coordinator(NodeContext context, Buckets buckets, KvClientOptions options) {
+                ScriptedClient client = new ScriptedClient(results);
+                client.context = context;
+                return new ScriptedCoordinator(client, result);
+            }
+        };
+        TxnLayer layer = new TxnLayer(factory, (config, options) -> new ScriptedClient(results));
+        return KeyValueStore.open(
+                () -> new ScriptedClient(results),
+                () -> layer.client(new FixedConfig(), KvClientOptions.DEFAULT),
+                4,
+                LONG);
+    }
+
+    private record ScriptedCoordinator(KvClient client, TxnResult result) implements TxnCoordinator {
+        @Override
+        public void execute(Transaction transaction, Consumer<TxnResult> onResult) {
+            client.execute(KvCommands.command(Operation.PUT, "", "txn"), done -> onResult.accept(result));
+        }
+
+        @Override
+        public void recover(int bucket, TxnRecord record) {}
+    }
+
+    private record FixedConfig() implements ConfigClient {
+        @Override
+        public void start(NodeContext context, Services services) {}
+
+        @Override
+        public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
+            onResult.accept(new ConfigResult.Found(Config.initial(2)));
+        }
+    }
+
+    @Test
+    void aTransactionKeepsItsPlaceOnEachOfItsKeysButIsRefusedWithoutWaiting() {
+        AtomicBoolean isReleased = new AtomicBoolean();
+        KeyValueStore store = openWithTransactions(
+                new TxnResult.Committed(List.of()),
+                command -> isReleased.get() || !command.getValue().isEmpty() ? Optional.of(DONE) : Optional.empty());
+        List<CompletableFuture<?>> calls = List.of(
+                store.putAsync("a", ""),
+                store.transactAsync(Transaction.EMPTY.delete("b").delete("a").delete("b")),
+                store.putAsync("b", "after"),
+                store.compareAndSetAsync("b", "after", "last"));
+        store.put("c", "other");
+        assertThat(store.transact(Transaction.EMPTY)).isInstanceOf(TxnResult.Committed.class);
+        assertThatThrownBy(() -> store.compareAndSet("a", "", "x".repeat(Transaction.MAX_BYTES)))
+                .isInstanceOf(CommandFailedException.class)
+                .hasMessageContaining("614400");
+
+        isReleased.set(true);
+        store.close();
+
+        assertThat(calls).allSatisfy(call -> assertThat(call).isCompleted());
+        assertThat(received)
+                .map(command -> command.getValue().toStringUtf8())
+                .containsExactly("", "other", "txn", "after", "txn");
+        assertThatThrownBy(() -> store.transact(Transaction.EMPTY)).hasMessageContaining("closed");
+    }
+
+    @Test
+    void onlyATransactionThatWritesAndHasNoResultHasAnUnknownOutcome() {
+        for (TxnResult result :
+                List.of(new TxnResult.Unknown("why"), new TxnResult.Aborted("why"), new TxnResult.Unsupported("why"))) {
+            try (KeyValueStore store = openWithTransactions(result, command -> Optional.of(DONE))) {
+                assertThatThrownBy(store.compareAndSetAsync("k", "1", "2")::join)
+                        .cause()
+                        .hasMessageContaining("why")
+                        .isInstanceOf(
+                                result instanceof TxnResult.Unknown
+                                        ? UnknownOutcomeException.class
+                                        : CommandFailedException.class);
+                assertThatThrownBy(() -> store.transact(
+                                Transaction.EMPTY.expectMissing("k").get("l")))
+                        .isInstanceOf(CommandFailedException.class);
+            }
+        }
+    }
+
+    @Test
+    void aSingleGroupRefusesTransactions() {
+        try (KeyValueStore store = open(LONG, command -> Optional.of(DONE))) {
+            assertThatThrownBy(() -> store.compareAndSet("k", "1", "2"))
+                    .isInstanceOf(CommandFailedException.class)
+                    .hasMessageContainingAll("sharded cluster", "4E");
+            assertThat(received).isEmpty();
         }
     }
 

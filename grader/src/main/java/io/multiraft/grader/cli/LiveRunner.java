@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
@@ -50,9 +51,7 @@ final class LiveRunner extends CommandOutput {
         }
         long seed = chosenSeed == null ? ThreadLocalRandom.current().nextInt(1, 1_000_000) : chosenSeed;
         printLine((isSharded ? "lab4" : "lab2") + ", seed " + seed + ", " + seconds + " s");
-        List<Layer> layers = isSharded
-                ? List.of(Layer.RAFT, Layer.KV, Layer.CONFIG, Layer.SHARD, Layer.SHARD_CLIENT)
-                : List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT);
+        List<Layer> layers = isSharded ? ProcessLayers.SHARDED_CLUSTER : List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT);
         ImplementationChoice choice = layerOptions.runnableChoice(LabStep::isOptional, layers, this::printNotice);
         LiveSetup setup = new LiveSetup(
                 LabHome.path().resolve(".lab/live"),

@@ -73,6 +73,7 @@ class LiveTest {
             assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
         }
         assertThat(report.at("/changes/migrations").asLong()).isPositive();
+        assertThat(report.at("/bank/audits").asLong()).isPositive();
         assertThat(report.get("answered").asLong()).isPositive();
     }
 

@@ -156,6 +156,23 @@ class RealSystemTest {
         assertThat(outputOf("bench", "put", "--seconds=1", "--warm-up=0", "--timeout=60", "--stages", "--data", data))
                 .containsPattern("clients +count +p50 ms")
                 .containsPattern("(kv|shard) \\S+ \\(.+\\) +count");
+        if (groups > 0) {
+            assertThat(outputOf(
+                            "kv", "txn", "expect", "a", "12", "append", "a", "3", "get", "a", "get", "b", "--data",
+                            data))
+                    .isEqualTo("committed\n{\"key\":\"a\",\"value\":\"123\"}\n{\"key\":\"b\"}\n");
+            assertThat(outputOf(
+                            "bench",
+                            "transfer",
+                            "--seconds=1",
+                            "--warm-up=0",
+                            "--keys=4",
+                            "--clients=4",
+                            "--timeout=60",
+                            "--data",
+                            data))
+                    .contains("errors 0", "transfers committed");
+        }
     }
 
     @Test

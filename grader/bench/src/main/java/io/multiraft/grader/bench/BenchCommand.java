@@ -42,7 +42,7 @@ public final class BenchCommand extends Subcommand {
 
     private static final CompletableFuture<Set<Integer>> NO_MOVES = CompletableFuture.completedFuture(null);
 
-    @Parameters(paramLabel = "put|get|mixed", descriptionKey = "put", arity = "0..1")
+    @Parameters(paramLabel = "put|get|mixed|transfer", descriptionKey = "put", arity = "0..1")
     private Workload.Kind kind;
 
     @Option(names = "--clients", paramLabel = "N", defaultValue = "64")
@@ -100,6 +100,13 @@ public final class BenchCommand extends Subcommand {
         } else if (against != null && (stages || moves > 0 || destinationOptions.isSpecified())) {
             throw new IllegalArgumentException(
                     "--against starts its own servers: use it without --stages, --moves, --servers, --config and --data");
+        } else if (kind == Workload.Kind.TRANSFER
+                && (against != null
+                        || moves > 0
+                        || spec.commandLine().getParseResult().hasMatchedOption("--value-size"))) {
+            throw new IllegalArgumentException("use transfer without --against, --moves and --value-size");
+        } else if (kind == Workload.Kind.TRANSFER && keys < 2) {
+            throw new IllegalArgumentException("a transfer needs two accounts: use --keys 2 or more");
         } else if (stages && json) {
             throw new IllegalArgumentException("--stages prints tables: use it without --json");
         }
@@ -112,7 +119,9 @@ public final class BenchCommand extends Subcommand {
     private int measureRunningCluster() {
         Destination target = destinationOptions.destination();
         Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
-        if (moves == 0) {
+        if (kind == Workload.Kind.TRANSFER) {
+            return runTransfers(target, code);
+        } else if (moves == 0) {
             return run(target, code, /* buckets= */ 0, () -> NO_MOVES);
         }
         if (!(target instanceof Destination.Sharded sharded)) {
@@ -134,22 +143,47 @@ public final class BenchCommand extends Subcommand {
             Implementations code,
             int buckets,
             Supplier<CompletableFuture<Set<Integer>>> startMoves) {
-        try (LabClients labs = LabClients.open(target, code, clients, Duration.ofSeconds(timeout))) {
+        try (LabClients labs =
+                LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ false)) {
             LoadGenerator load = prepareLoad(labs, buckets);
             CompletableFuture<Set<Integer>> moved = startMoves.get();
-            Executor afterWarmUp = CompletableFuture.delayedExecutor(warmUp().toSeconds(), TimeUnit.SECONDS);
-            Optional<CompletableFuture<StageTable>> stageTable = stages
-                    ? Optional.of(CompletableFuture.supplyAsync(() -> StageTable.start(target, labs), afterWarmUp))
-                    : Optional.empty();
-            LoadReport report = load.measure(warmUp(), Duration.ofSeconds(seconds), moved);
-            if (json) {
-                printLine(Json.toIndentedText(report));
-            } else {
-                print(report);
-                stageTable.ifPresent(table -> table.join().print(out()));
-            }
-            return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
+            return measureAndPrint(target, labs, () -> load.measure(warmUp(), Duration.ofSeconds(seconds), moved));
         }
+    }
+
+    private int runTransfers(Destination target, Implementations code) {
+        try (LabClients labs =
+                LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ true)) {
+            LoadGenerator load = new LoadGenerator(new Workload(kind, keys, Transfers.VALUE_BYTES, 0), clients, labs);
+            Transfers transfers = new Transfers(labs, load, keys);
+            transfers.openAccounts();
+            int exitCode = measureAndPrint(
+                    target,
+                    labs,
+                    () -> load.measure(warmUp(), Duration.ofSeconds(seconds), NO_MOVES, client -> transfers::transfer));
+            // after an error, a transfer may still take effect between two reads
+            if (exitCode == ExitCode.OK && transfers.total() != 0) {
+                printNotice(
+                        "the total of the accounts has changed; unless another client uses them, test the code with ./lab grade 4F");
+                return ExitCode.FAILURE;
+            }
+            return exitCode;
+        }
+    }
+
+    private int measureAndPrint(Destination target, LabClients labs, Supplier<LoadReport> measurement) {
+        Executor afterWarmUp = CompletableFuture.delayedExecutor(warmUp().toSeconds(), TimeUnit.SECONDS);
+        Optional<CompletableFuture<StageTable>> stageTable = stages
+                ? Optional.of(CompletableFuture.supplyAsync(() -> StageTable.start(target, labs), afterWarmUp))
+                : Optional.empty();
+        LoadReport report = measurement.get();
+        if (json) {
+            printLine(Json.toIndentedText(report));
+        } else {
+            print(report);
+            stageTable.ifPresent(table -> table.join().print(out()));
+        }
+        return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private LoadGenerator prepareLoad(LoadClients loadClients, int buckets) {
@@ -237,6 +271,13 @@ public final class BenchCommand extends Subcommand {
                 report.p999(),
                 report.max(),
                 report.errors());
+        if (report.conflicts() != null) {
+            line(
+                    out(),
+                    "%,d transfers committed; %,d others found a balance changed",
+                    report.operations(),
+                    report.conflicts());
+        }
         List<Long> perSecond = report.perSecond();
         if (perSecond.size() >= 2 * COMPARED_SECONDS) {
             line(

@@ -18,6 +18,8 @@ import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Address;
+import io.multiraft.node.Node;
+import io.multiraft.txn.layer.TxnClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -28,16 +30,22 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Clients of this project's store, which share the event loop of {@code host}. */
-record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements LoadClients {
+record LabClients(List<KvClient> clients, List<TxnClient> txnClients, ClientHost<Node> host) implements LoadClients {
     /** Starts {@code count} clients, which give up a command after {@code timeout}. */
-    static LabClients open(Destination target, Implementations code, int count, Duration timeout) {
+    static LabClients open(
+            Destination target, Implementations code, int count, Duration timeout, boolean withTransactions) {
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
         List<KvClient> clients = Stream.generate(() -> target.createClient(code, options))
                 .limit(count)
                 .toList();
+        List<TxnClient> txnClients = Stream.generate(() -> target.createTxnClient(code, options))
+                .limit(withTransactions ? count : 0)
+                .toList();
+        List<Node> nodes =
+                Stream.<Node>concat(clients.stream(), txnClients.stream()).toList();
         Address name = new Address("load-" + ProcessHandle.current().pid());
         try {
-            return new LabClients(clients, ClientHost.open(name, clients));
+            return new LabClients(clients, txnClients, ClientHost.open(name, nodes));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -60,7 +68,12 @@ record LabClients(List<KvClient> clients, ClientHost<KvClient> host) implements 
         List<Address> servers = Addresses.parse("--peers", peers);
         cluster.awaitLeader(() -> Optional.ofNullable(StatusQuery.query(servers).leader()));
         Destination target = new Destination.SingleGroup(servers);
-        return open(target, layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}), count, timeout);
+        return open(
+                target,
+                layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}),
+                count,
+                timeout,
+                /* withTransactions= */ false);
     }
 
     @Override

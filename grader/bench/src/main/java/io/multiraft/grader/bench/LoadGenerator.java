@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -30,6 +31,11 @@ final class LoadGenerator {
     private final LoadClients clients;
     private final List<List<ByteString>> keysByBucket;
     private final ByteString value;
+
+    /** What a client does next. It ends with a result, or with a conflict if it is a transfer. */
+    interface Task {
+        void start(int client, Consumer<KvResult> onResult, Runnable onConflict);
+    }
 
     LoadGenerator(Workload workload, int clientCount, LoadClients clients) {
         this.workload = workload;
@@ -47,14 +53,23 @@ final class LoadGenerator {
      * @throws CannotRunException if a write fails
      */
     void populateKeys() {
+        forEachKey("cannot write the initial values", key -> taskOf(Workload.put(key, value)));
+    }
+
+    Task taskOf(KvCommand command) {
+        return (client, onResult, onConflict) -> clients.execute(client, command, onResult);
+    }
+
+    /** Runs a task for the number of each key. If one fails, throws a {@link CannotRunException} that names the {@code problem}. */
+    void forEachKey(String problem, IntFunction<Task> tasks) {
         AtomicInteger nextKey = new AtomicInteger();
         Measurement measurement = new Measurement(System.nanoTime(), /* seconds= */ 0);
         runClients(measurement, client -> {
             int key = nextKey.getAndIncrement();
-            return key < workload.keyCount() && measurement.firstError == null ? Workload.put(key, value) : null;
+            return key < workload.keyCount() && measurement.firstError == null ? tasks.apply(key) : null;
         });
         if (measurement.firstError != null) {
-            throw new CannotRunException("cannot write the initial values: " + measurement.firstError);
+            throw new CannotRunException(problem + ": " + measurement.firstError);
         }
     }
 
@@ -63,13 +78,18 @@ final class LoadGenerator {
      * Returns when all clients are idle and the {@code moved} buckets of the report are known.
      */
     LoadReport measure(Duration warmUp, Duration measured, CompletableFuture<Set<Integer>> moved) {
+        return measure(
+                warmUp,
+                measured,
+                moved,
+                client -> taskOf(workload.randomCommand(keysOf(client), ThreadLocalRandom.current(), value)));
+    }
+
+    LoadReport measure(
+            Duration warmUp, Duration measured, CompletableFuture<Set<Integer>> moved, IntFunction<Task> nextTask) {
         long beginNanos = System.nanoTime() + warmUp.toNanos();
         Measurement measurement = new Measurement(beginNanos, (int) measured.toSeconds());
-        runClients(
-                measurement,
-                client -> System.nanoTime() - measurement.endNanos < 0
-                        ? workload.randomCommand(keysOf(client), ThreadLocalRandom.current(), value)
-                        : null);
+        runClients(measurement, client -> System.nanoTime() - measurement.endNanos < 0 ? nextTask.apply(client) : null);
         return measurement.report(moved.join());
     }
 
@@ -77,28 +97,34 @@ final class LoadGenerator {
         return keysByBucket.get(workload.bucketCount() == 0 ? 0 : workload.bucketOf(client));
     }
 
-    /** Runs each client until {@code nextCommand} returns null for the client's number. */
-    private void runClients(Measurement measurement, IntFunction<KvCommand> nextCommand) {
+    /** Runs each client until {@code nextTask} returns null for the client's number. */
+    private void runClients(Measurement measurement, IntFunction<Task> nextTask) {
         List<CompletableFuture<?>> completions = new ArrayList<>();
         for (int i = 0; i < clientCount; i++) {
             int number = i;
-            completions.add(clients.run(onFinished -> runClient(number, measurement, nextCommand, onFinished)));
+            completions.add(clients.run(onFinished -> runClient(number, measurement, nextTask, onFinished)));
         }
         completions.forEach(CompletableFuture::join);
     }
 
-    private void runClient(
-            int number, Measurement measurement, IntFunction<KvCommand> nextCommand, Runnable onFinished) {
-        KvCommand command = nextCommand.apply(number);
-        if (command == null) {
+    private void runClient(int number, Measurement measurement, IntFunction<Task> nextTask, Runnable onFinished) {
+        Task task = nextTask.apply(number);
+        if (task == null) {
             onFinished.run();
             return;
         }
         long sentNanos = System.nanoTime();
-        clients.execute(number, command, result -> {
-            measurement.recordResult(number, result, sentNanos, System.nanoTime());
-            runClient(number, measurement, nextCommand, onFinished);
-        });
+        Runnable next = () -> runClient(number, measurement, nextTask, onFinished);
+        task.start(
+                number,
+                result -> {
+                    measurement.recordResult(number, result, sentNanos, System.nanoTime());
+                    next.run();
+                },
+                () -> {
+                    measurement.recordConflict(System.nanoTime());
+                    next.run();
+                });
     }
 
     /** Counts the commands that end between two points in time; errors are always counted. */
@@ -109,6 +135,7 @@ final class LoadGenerator {
         private final long[] perSecond;
         private final long[] slowestMicros = new long[clientCount];
         private long errors;
+        private long conflicts;
         private volatile String firstError;
 
         Measurement(long beginNanos, int seconds) {
@@ -122,12 +149,22 @@ final class LoadGenerator {
             if (isError) {
                 errors++;
                 firstError = firstError == null ? result.toString() : firstError;
-            } else if (nowNanos - beginNanos >= 0 && nowNanos - endNanos < 0) {
+            } else if (includes(nowNanos)) {
                 long micros = TimeUnit.NANOSECONDS.toMicros(nowNanos - sentNanos);
                 latencies.record(micros);
                 slowestMicros[client] = Math.max(slowestMicros[client], micros);
                 perSecond[(int) TimeUnit.NANOSECONDS.toSeconds(nowNanos - beginNanos)]++;
             }
+        }
+
+        synchronized void recordConflict(long nowNanos) {
+            if (includes(nowNanos)) {
+                conflicts++;
+            }
+        }
+
+        private boolean includes(long nowNanos) {
+            return nowNanos - beginNanos >= 0 && nowNanos - endNanos < 0;
         }
 
         private Map<Integer, Double> slowestByBucket() {
@@ -156,7 +193,8 @@ final class LoadGenerator {
                     errors,
                     firstError,
                     workload.bucketCount() == 0 ? null : slowestByBucket(),
-                    moved);
+                    moved,
+                    workload.kind() == Workload.Kind.TRANSFER ? conflicts : null);
         }
     }
 }

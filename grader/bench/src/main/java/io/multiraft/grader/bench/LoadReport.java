@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * The result of a load test. Latencies are in milliseconds, from the call of the client to the result.
  *
- * @param workload put, get or mixed
+ * @param workload put, get, mixed or transfer
  * @param clients number of clients
  * @param valueBytes length of the values
  * @param keys number of different keys
@@ -21,6 +21,7 @@ import java.util.Set;
  * @param firstError the first error in words; null if there was none
  * @param slowestByBucket the highest latency by bucket; null unless each client uses only keys of one bucket
  * @param moved buckets that were moved during the measurement; null if no moves were requested
+ * @param conflicts number of transfers whose condition failed during the measurement; null for other workloads
  */
 public record LoadReport(
         String workload,
@@ -38,7 +39,8 @@ public record LoadReport(
         long errors,
         String firstError,
         Map<Integer, Double> slowestByBucket,
-        Set<Integer> moved) {
+        Set<Integer> moved,
+        Long conflicts) {
     /** Throughput and 99th percentile in a few words. */
     String summary() {
         return String.format(Locale.ROOT, "%,.0f/s, p99 %.2f ms", operationsPerSecond, p99);

@@ -29,7 +29,9 @@ public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount)
         /** Gets only. */
         GET,
         /** Puts and gets with the same probability. */
-        MIXED
+        MIXED,
+        /** Transactions that move money between two keys. */
+        TRANSFER
     }
 
     /** The bucket whose keys {@code client} uses; only if {@link #bucketCount} is positive. */
@@ -62,6 +64,7 @@ public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount)
             case PUT -> true;
             case GET -> false;
             case MIXED -> random.nextBoolean();
+            case TRANSFER -> throw new IllegalStateException("a transfer is not a single command");
         };
         ByteString key = keys.get(random.nextInt(keys.size()));
         return isPut

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,9 +32,7 @@ import picocli.CommandLine.Option;
 /** Shows how throughput depends on the number of groups. */
 @Command(name = "scale")
 public final class ScaleCommand extends Subcommand {
-    private static final List<Layer> LAYERS = Stream.concat(
-                    ProcessLayers.SHARDED_CLUSTER.stream(), Stream.of(Layer.SHARD_CLIENT))
-            .toList();
+    private static final List<Layer> LAYERS = ProcessLayers.SHARDED_CLUSTER;
 
     @Mixin
     private ScaleOptions options;

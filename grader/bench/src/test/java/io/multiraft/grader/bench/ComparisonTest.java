@@ -45,6 +45,7 @@ class ComparisonTest {
                 error == null ? 0 : 1,
                 error,
                 null,
+                null,
                 null);
     }
 }

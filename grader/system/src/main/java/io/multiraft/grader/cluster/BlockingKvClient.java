@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The client library as the command line uses it: its failures become messages of the catalogue. */
@@ -30,8 +31,13 @@ public record BlockingKvClient(KeyValueStore store) implements AutoCloseable {
      * @throws CannotRunException if the client's code fails
      */
     public static BlockingKvClient open(Supplier<KvClient> clients, int sessions, Duration timeout) {
+        return open(() -> KeyValueStore.open(clients, sessions, timeout));
+    }
+
+    /** Like {@link #open(Supplier, int, Duration)}, for any way to open the store. */
+    public static BlockingKvClient open(Supplier<KeyValueStore> store) {
         try {
-            return new BlockingKvClient(KeyValueStore.open(clients, sessions, timeout));
+            return new BlockingKvClient(store.get());
         } catch (StoreException e) {
             throw clientFailure(e.getCause());
         }
@@ -48,17 +54,22 @@ public record BlockingKvClient(KeyValueStore store) implements AutoCloseable {
      * @throws CannotRunException if the client's code fails
      */
     public static KvResult await(Future<KvResult> result) {
+        return await(result, KvResult.GaveUp::new);
+    }
+
+    /** Like {@link #await(Future)}. {@code noResult} gets the reason why there is no result. */
+    public static <R> R await(Future<R> result, Function<String, R> noResult) {
         try {
             return result.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new KvResult.GaveUp(Text.format("cluster.interrupted"));
+            return noResult.apply(Text.format("cluster.interrupted"));
         } catch (ExecutionException e) {
             Throwable thrownByClient = e.getCause().getCause();
             if (thrownByClient != null) {
                 throw clientFailure(thrownByClient);
             }
-            return new KvResult.GaveUp(Text.format("cluster.no-result-of-client"));
+            return noResult.apply(Text.format("cluster.no-result-of-client"));
         }
     }
 

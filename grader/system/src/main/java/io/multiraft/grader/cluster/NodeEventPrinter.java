@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.config.WrongNumberOfBucketsException;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.text.Text;
@@ -12,12 +13,14 @@ import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 import io.multiraft.node.TraceEvent;
 import io.multiraft.raft.RaftEvent;
+import io.multiraft.txn.layer.TxnStore;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Prints a line for each important event of a node. */
 final class NodeEventPrinter implements HostListener {
@@ -73,8 +76,17 @@ final class NodeEventPrinter implements HostListener {
     @Override
     public void nodeFailed(Address node, String during, Throwable cause) {
         if (cause instanceof TodoException todo) {
+            boolean isInTransaction = Stream.of(todo.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().equals(TxnStore.class.getName()))
+                    && LabStep.isOptional(todo.step());
             err.accept(
-                    Text.format("cluster.needs-unwritten-code", name, during, TodoTexts.ofMessage(todo.getMessage())));
+                    isInTransaction
+                            ? Text.format("cluster.log-has-transactions", name, todo.step())
+                            : Text.format(
+                                    "cluster.needs-unwritten-code",
+                                    name,
+                                    during,
+                                    TodoTexts.ofMessage(todo.getMessage())));
             return;
         }
         if (cause instanceof RefusedException) {

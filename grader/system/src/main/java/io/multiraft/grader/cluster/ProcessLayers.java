@@ -17,17 +17,22 @@ public final class ProcessLayers {
     /** Layers of a config server. */
     public static final List<Layer> CONFIG_SERVER = List.of(Layer.RAFT, Layer.KV, Layer.CONFIG);
 
-    /** Layers of a server of the sharded store. */
-    public static final List<Layer> SHARD_SERVER = List.of(Layer.RAFT, Layer.KV, Layer.SHARD);
+    /** Layers of a server of the sharded store. It needs the client to recover transactions. */
+    public static final List<Layer> SHARD_SERVER = List.of(Layer.RAFT, Layer.KV, Layer.SHARD, Layer.SHARD_CLIENT);
 
     /** Layers of a process that runs a whole sharded cluster. */
-    public static final List<Layer> SHARDED_CLUSTER = List.of(Layer.RAFT, Layer.KV, Layer.CONFIG, Layer.SHARD);
+    public static final List<Layer> SHARDED_CLUSTER =
+            List.of(Layer.RAFT, Layer.KV, Layer.CONFIG, Layer.SHARD, Layer.SHARD_CLIENT);
 
     private ProcessLayers() {}
 
     /** Combines the implementations for a server of the sharded store. */
     public static ShardLayers shardServer(Implementations code) {
-        return new ShardLayers(code.raft(), code.service(), ListingStore.around(code.kvStore()), code.shard());
+        return new ShardLayers(
+                code.raft(),
+                code.service(),
+                ListingStore.around(code.kvStore()),
+                code.transactions().around(code.shard()));
     }
 
     /** Combines the implementations for a config server. */

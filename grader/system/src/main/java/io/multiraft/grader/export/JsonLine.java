@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -49,15 +50,19 @@ public final class JsonLine {
 
     /** The line for {@code entry}, without a line break. */
     public static String format(KeyAndValue entry) {
-        return "{" + field(KEY, entry.getKey()) + "," + field(VALUE, entry.getValue()) + "}";
+        return formatRead(entry.getKey(), Optional.of(entry.getValue()));
+    }
+
+    /** Like {@link #format}; the line of a missing key has no value. */
+    public static String formatRead(ByteString key, Optional<ByteString> value) {
+        return "{" + field(KEY, key)
+                + value.map(bytes -> "," + field(VALUE, bytes)).orElse("") + "}";
     }
 
     /** The key itself if it is a line of plain text; otherwise its JSON. */
-    public static String formatKey(KeyAndValue entry) {
-        String text = entry.getKey().toStringUtf8();
-        return entry.getKey().isValidUtf8() && !NEEDS_JSON.matcher(text).find()
-                ? text
-                : "{" + field(KEY, entry.getKey()) + "}";
+    public static String formatKey(ByteString key) {
+        String text = key.toStringUtf8();
+        return key.isValidUtf8() && !NEEDS_JSON.matcher(text).find() ? text : formatRead(key, Optional.empty());
     }
 
     private static String field(String name, ByteString bytes) {

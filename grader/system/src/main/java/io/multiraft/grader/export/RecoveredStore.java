@@ -8,6 +8,7 @@ import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.listing.ListingStore;
 import io.multiraft.grader.listing.ScratchState;
+import io.multiraft.grader.listing.UnfinishedTransactions;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.GroupPosition;
@@ -46,6 +47,7 @@ import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.shard.rpc.TransferError;
 import io.multiraft.storage.Storage;
+import io.multiraft.txn.layer.TxnStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +94,11 @@ final class RecoveredStore {
             return service;
         };
         return gid.isPresent()
-                ? new ShardLayers(code.raft(), observed, stores, code.shard())
+                ? new ShardLayers(
+                                code.raft(),
+                                observed,
+                                stores,
+                                code.transactions().around(code.shard()))
                         .define(gid.getAsLong(), position, NO_CONFIG_SERVERS, ShardOptions.DEFAULT)
                 : new KvLayers(code.raft(), observed, stores)
                         .define(position, ServiceOptions.DEFAULT, KvLimits.DEFAULT);
@@ -139,7 +145,7 @@ final class RecoveredStore {
         } else if (chosen.isEmpty()) {
             gaps.addAll(listServedBuckets(lister));
         } else {
-            chosen.forEach(bucket -> listChosenBucket(bucket, lister));
+            chosen.forEach(bucket -> gaps.addAll(listChosenBucket(bucket, lister)));
         }
         findUnreadRecords().ifPresent(gaps::add);
         return gaps;
@@ -150,7 +156,7 @@ final class RecoveredStore {
         List<String> gaps = new ArrayList<>();
         buckets.forEach((bucket, state) -> {
             if (state.getStatus() == BucketStatus.SERVING) {
-                lister.list(bucket, this::execute);
+                gaps.addAll(listServedBucket(bucket, lister));
                 served.add(bucket);
             } else if (state.getStatus() == BucketStatus.PULLING) {
                 gaps.add(Text.format("export.bucket-not-received", bucket, state.getFromGid()));
@@ -164,12 +170,30 @@ final class RecoveredStore {
         return gaps;
     }
 
-    private void listChosenBucket(int bucket, KeyLister lister) {
+    private List<String> listServedBucket(int bucket, KeyLister lister) {
+        lister.list(bucket, this::execute);
+        return gapsOf(bucket, lister.unfinishedIn(bucket, this::execute));
+    }
+
+    /** Only a running cluster can finish a transaction, because its decision may lie in another group. */
+    private static List<String> gapsOf(int bucket, UnfinishedTransactions unfinished) {
+        if (unfinished.isEmpty()) {
+            return List.of();
+        }
+        List<String> keys =
+                unfinished.lockedKeys().stream().map(JsonLine::formatKey).toList();
+        return List.of(
+                keys.isEmpty()
+                        ? Text.format("export.unfinished-records", bucket)
+                        : Text.format("export.unfinished-locks", bucket, Text.list(keys)));
+    }
+
+    private List<String> listChosenBucket(int bucket, KeyLister lister) {
         BucketState state = buckets.getOrDefault(bucket, BucketState.getDefaultInstance());
         if (state.getStatus() == BucketStatus.SERVING) {
-            lister.list(bucket, this::execute);
+            return listServedBucket(bucket, lister);
         } else if (hasFrozenCopy(state)) {
-            listFrozenCopy(
+            return listFrozenCopy(
                     bucket,
                     state.getFrozenCopyVersion() > 0 ? state.getFrozenCopyVersion() : state.getVersion(),
                     lister);
@@ -183,13 +207,14 @@ final class RecoveredStore {
     }
 
     /** No Get reaches a frozen copy, so it is pulled as its next owner would. */
-    private void listFrozenCopy(int bucket, long version, KeyLister lister) {
+    private List<String> listFrozenCopy(int bucket, long version, KeyLister lister) {
         notices.accept(Text.format("export.frozen-copy", bucket, version));
         PullRequest.Builder request = PullRequest.newBuilder()
                 .setGid(buckets.get(bucket).getFrozenCopyNextGid())
                 .setBucket(bucket)
                 .setVersion(version);
         Application<KvCommand> store = stores.create(KvLimits.DEFAULT);
+        List<String> gaps = new ArrayList<>();
         PullReply reply;
         do {
             reply = node.call(ShardKvServiceGrpc.getPullMethod(), request.build());
@@ -198,13 +223,16 @@ final class RecoveredStore {
             }
             State chunk = new ScratchState();
             reply.getChunk().getRecordsList().forEach(record -> chunk.put(record.getKey(), record.getValue()));
-            store.stateReplaced(chunk);
+            gaps.addAll(gapsOf(bucket, UnfinishedTransactions.ofPages(cursor -> TxnStore.leftoversOf(chunk, cursor))));
+            State values = TxnStore.valuesOf(chunk);
+            store.stateReplaced(values);
             lister.list(
                     bucket,
                     get -> resultOf(KvServer.toReply(
-                            new Outcome.Replied(store.execute(get, chunk).reply()))));
+                            new Outcome.Replied(store.execute(get, values).reply()))));
             request.setCursor(reply.getChunk().getNextCursor());
         } while (!reply.getChunk().getDone());
+        return gaps;
     }
 
     /** The start, the status and the listing have asked for everything that the code knows, except the sessions. */

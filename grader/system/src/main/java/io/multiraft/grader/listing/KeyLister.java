@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /** Reads buckets page by page from a {@link ListingStore}. A store without buckets counts as a single bucket. */
 public final class KeyLister {
-    /** For each bucket, a key that belongs to it. */
+    /** For each bucket, a key that belongs to it, and that no transaction has a reason to lock. */
     private final ByteString[] routingKeys;
 
     private final boolean withValues;
@@ -33,7 +33,7 @@ public final class KeyLister {
         this.withValues = withValues;
         this.onPage = onPage;
         for (int number = 0, missing = bucketCount; missing > 0; number++) {
-            ByteString key = Keys.ofLong(number);
+            ByteString key = ListingStore.MARKER.concat(Keys.ofLong(number));
             int bucket = Key2BucketID.of(key, bucketCount);
             if (routingKeys[bucket] == null) {
                 routingKeys[bucket] = key;
@@ -45,6 +45,25 @@ public final class KeyLister {
     /** The number of buckets in the cluster. */
     public int bucketCount() {
         return routingKeys.length;
+    }
+
+    /** The locks and records of {@code bucket}. */
+    public UnfinishedTransactions unfinishedIn(int bucket, Function<KvCommand, KvResult> store) {
+        return UnfinishedTransactions.inBucketOf(routingKeys[bucket], get -> requireResult(bucket, store.apply(get)));
+    }
+
+    /**
+     * Waits until {@code bucket} stores the writes of all transactions that have committed by now. Such a write may still
+     * be in a lock, where no page shows it, but a plain Get waits for it.
+     *
+     * @throws IncompleteException if a key stays locked
+     */
+    public void awaitTransactions(int bucket, Function<KvCommand, KvResult> store) {
+        for (ByteString key : unfinishedIn(bucket, store).lockedKeys()) {
+            if (store.apply(KvCommands.command(Operation.GET, key, ByteString.EMPTY)) instanceof KvResult.GaveUp) {
+                throw new IncompleteException(Text.format("export.stays-locked", bucket));
+            }
+        }
     }
 
     /**
@@ -71,15 +90,19 @@ public final class KeyLister {
                 .build();
         KvResult result = store.apply(KvCommands.command(
                 Operation.GET, routingKeys[bucket], ListingStore.MARKER.concat(request.toByteString())));
+        return pageIn(requireResult(bucket, result))
+                .filter(page -> page.getNonce() == request.getNonce())
+                .orElseThrow(() -> new IncompleteException(Text.format("export.not-supported")));
+    }
+
+    private KvResult requireResult(int bucket, KvResult result) {
         if (result instanceof KvResult.GaveUp gaveUp) {
             throw new IncompleteException(
                     routingKeys.length == 1
                             ? Text.format("export.no-page", gaveUp.reason())
                             : Text.format("export.no-page-of-bucket", bucket, gaveUp.reason()));
         }
-        return pageIn(result)
-                .filter(page -> page.getNonce() == request.getNonce())
-                .orElseThrow(() -> new IncompleteException(Text.format("export.not-supported")));
+        return result;
     }
 
     private static Optional<Page> pageIn(KvResult result) {

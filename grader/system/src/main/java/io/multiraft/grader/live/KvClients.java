@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,7 +39,7 @@ final class KvClients implements AutoCloseable {
     /** Id of the random stream of clients, see {@link SimRandom#of}. */
     private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
 
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);
 
     /** A client that has not given up this long after {@link #COMMAND_TIMEOUT} counts as stuck. */
     private static final long GRACE_PERIOD_SECONDS = 60;
@@ -101,20 +102,23 @@ final class KvClients implements AutoCloseable {
 
     private Optional<KvResult> execute(int number, KvCommand command) {
         int operation = recorder.recordCall(number, command);
+        Optional<KvResult> result = send(number, command);
+        result.ifPresent(found -> recorder.recordReturn(operation, found));
+        return result;
+    }
+
+    /** Executes a command with the additional client, and leaves it out of the history. */
+    KvResult executeUnrecorded(KvCommand command) {
+        return send(ADDITIONAL_CLIENT, command).orElse(new KvResult.GaveUp("the client has failed"));
+    }
+
+    private Optional<KvResult> send(int number, KvCommand command) {
         CompletableFuture<KvResult> pendingResult =
                 clients.call(number, (client, onResult) -> client.execute(command, onResult));
         try {
-            KvResult result = pendingResult.get(COMMAND_TIMEOUT.toSeconds() + GRACE_PERIOD_SECONDS, TimeUnit.SECONDS);
-            recorder.recordReturn(operation, result);
-            return Optional.of(result);
+            return Optional.of(pendingResult.get(COMMAND_TIMEOUT.toSeconds() + GRACE_PERIOD_SECONDS, TimeUnit.SECONDS));
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause().getCause() == null
-                    ? e.getCause()
-                    : e.getCause().getCause();
-            recorder.reportViolation(new Violation(
-                    Property.CRASH,
-                    "Client " + number + " has failed: " + cause + CodeUnderTest.place(List.of(cause.getStackTrace()))
-                            + "."));
+            recorder.reportViolation(crashOf("Client " + number, e));
         } catch (TimeoutException e) {
             recorder.reportViolation(new Violation(
                     Property.LIVENESS,
@@ -124,6 +128,14 @@ final class KvClients implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();
+    }
+
+    /** The violation for a client whose code has thrown an exception. */
+    static Violation crashOf(String client, ExecutionException failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause().getCause(), failure.getCause());
+        return new Violation(
+                Property.CRASH,
+                client + " has failed: " + cause + CodeUnderTest.place(List.of(cause.getStackTrace())) + ".");
     }
 
     @Override

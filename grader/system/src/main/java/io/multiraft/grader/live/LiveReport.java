@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param faults number of injected faults, by kind
  * @param changes number of configuration changes by kind, and number of buckets that were moved; null if the system has
  *     no configuration
+ * @param bank number of transfers by outcome, and number of audits; null if the system has no transactions
  * @param longestUnavailabilitySeconds the longest time during which no client got a result
  * @param unavailableFromSeconds when that time began, on the clock of the event log
  * @param verdict whether the run has passed
@@ -39,6 +40,7 @@ public record LiveReport(
         long gaveUp,
         Map<String, Long> faults,
         Map<String, Long> changes,
+        Map<String, Long> bank,
         double longestUnavailabilitySeconds,
         double unavailableFromSeconds,
         Outcome verdict,
@@ -79,6 +81,9 @@ public record LiveReport(
         out.println("faults       " + formatCounts(faults));
         if (changes != null) {
             out.println("changes      " + formatCounts(changes));
+        }
+        if (bank != null) {
+            out.println("bank         " + formatCounts(bank));
         }
         out.println("unavailable  "
                 + String.format(

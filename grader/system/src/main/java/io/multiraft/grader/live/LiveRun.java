@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.config.Config;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.KvModel;
@@ -113,11 +114,15 @@ public final class LiveRun {
         requireNoProblem(deployment.awaitReady());
         system.reconfigurer().ifPresent(Reconfigurer::joinAll);
         recoveryCheck.awaitAvailable();
+        if (system.bank().isPresent()) {
+            system.bank().get().openAccounts();
+        }
         eventLog.append("servers " + String.join(", ", deployment.serverNames()) + " are ready, " + describeLeaders()
                 + "; starting " + KvClients.COUNT + " clients");
         areClientsRunning = true;
         recorder.clientsStarted();
         clients.start();
+        system.bank().ifPresent(bank -> bank.start(recorder::reportViolation));
         system.reconfigurer().ifPresent(Reconfigurer::start);
         requireNoProblem(faultInjector.run(schedule));
         requireNoProblem(deployment.unexpectedExit());
@@ -128,6 +133,10 @@ public final class LiveRun {
         if (recorder.violation().isEmpty()) {
             system.settle();
             recoveryCheck.checkAllKeys();
+            if (system.bank().isPresent()) {
+                system.bank().get().checkAtRest(Config.DEFAULT_BUCKETS, clients::executeUnrecorded, TIMEOUT_SECONDS);
+                eventLog.append("the bank's total is unchanged, and no lock or record of a transaction remains");
+            }
             recoveryCheck.awaitAllCaughtUp();
         }
     }
@@ -140,6 +149,9 @@ public final class LiveRun {
             }
             clients.stop();
             recorder.clientsStopped();
+            if (system.bank().isPresent()) {
+                system.bank().get().stop();
+            }
         }
     }
 
@@ -206,6 +218,7 @@ public final class LiveRun {
                 recorder.gaveUpCount(),
                 faultInjector.counts(),
                 system.reconfigurer().map(Reconfigurer::counts).orElse(null),
+                system.bank().map(Bank::counts).orElse(null),
                 recorder.longestUnavailabilityMicros() / 1e6,
                 recorder.longestUnavailabilityStartMicros() / 1e6,
                 outcome,

@@ -44,6 +44,7 @@ final class LiveSystem implements AutoCloseable {
     private final Destination destination;
 
     private final Optional<Reconfigurer> reconfigurer;
+    private final Optional<Bank> bank;
 
     /**
      * Creates the system, without starting it.
@@ -74,6 +75,18 @@ final class LiveSystem implements AutoCloseable {
             destination = new Destination.SingleGroup(deployment.addresses(firstServers(groups.get(KV))));
             reconfigurer = Optional.empty();
         }
+        bank = isSharded ? createBank(setup) : Optional.empty();
+    }
+
+    private Optional<Bank> createBank(LiveSetup setup) {
+        Optional<String> missing = Bank.missingStep(code, setup.layerChoice());
+        if (missing.isPresent()) {
+            eventLog.append("the run has no bank, because the code lacks the optional step " + missing.get()
+                    + "; write it, or use --shard reference");
+            return Optional.empty();
+        }
+        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(KvClients.COMMAND_TIMEOUT);
+        return Optional.of(new Bank(() -> destination.createTxnClient(code, options), setup.seed()));
     }
 
     /** Number of groups, including that of the config servers. */
@@ -115,6 +128,11 @@ final class LiveSystem implements AutoCloseable {
     }
 
     // ---- clients --------------------------------------------------------------------------------------------------
+
+    /** The clients of transactions; empty if the system has none. */
+    Optional<Bank> bank() {
+        return bank;
+    }
 
     /** Creates a client, without starting it. */
     KvClient createClient(KvClientOptions options) {
@@ -196,6 +214,7 @@ final class LiveSystem implements AutoCloseable {
     /** Stops all processes, whatever state they are in. */
     @Override
     public void close() {
+        bank.ifPresent(Bank::close);
         reconfigurer.ifPresent(Reconfigurer::close);
         deployment.close();
     }

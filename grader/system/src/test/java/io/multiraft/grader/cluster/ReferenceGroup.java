@@ -19,7 +19,10 @@ import io.multiraft.solutions.lab1.RaftNodeFactory;
 import io.multiraft.solutions.lab2.ReplicaFactory;
 import io.multiraft.solutions.lab2.StoreFactory;
 import io.multiraft.solutions.lab3.ConfigApplicationFactory;
+import io.multiraft.solutions.lab4.RoutingClientFactory;
 import io.multiraft.solutions.lab4.ShardKvFactory;
+import io.multiraft.solutions.lab4.TransactionFactory;
+import io.multiraft.txn.TxnFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,30 +39,37 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Real servers of one group, which run the reference in the process of the test. */
-final class ReferenceGroup implements AutoCloseable {
+public final class ReferenceGroup implements AutoCloseable {
     private static final ServiceOptions OPTIONS = ServiceOptions.REAL_SERVERS;
-    private static final Implementations CODE = new Implementations(type -> Stream.of(
-                    new RaftNodeFactory(),
-                    new ReplicaFactory(),
-                    new StoreFactory(),
-                    new ConfigApplicationFactory(),
-                    new ShardKvFactory())
-            .filter(type::isInstance)
-            .findFirst()
-            .orElseThrow());
+    private static final Implementations CODE = codeWith(new TransactionFactory());
 
-    final List<Address> addresses;
+    public final List<Address> addresses;
     final List<Server> servers = new ArrayList<>();
     final List<String> failures = new CopyOnWriteArrayList<>();
     private final Path folder;
     private final Function<GroupPosition, ServerDefinition> definitions;
 
-    ReferenceGroup(Path folder, int size, Function<GroupPosition, ServerDefinition> definitions) {
+    public ReferenceGroup(Path folder, int size, Function<GroupPosition, ServerDefinition> definitions) {
         this.folder = folder;
         this.definitions = definitions;
         this.addresses = LocalCluster.freePorts(size).stream()
                 .map(port -> new Address("127.0.0.1:" + port))
                 .toList();
+    }
+
+    /** The reference, with other transactions. */
+    public static Implementations codeWith(TxnFactory transactions) {
+        return new Implementations(type -> Stream.of(
+                        new RaftNodeFactory(),
+                        new ReplicaFactory(),
+                        new StoreFactory(),
+                        new ConfigApplicationFactory(),
+                        new ShardKvFactory(),
+                        new RoutingClientFactory(),
+                        transactions)
+                .filter(type::isInstance)
+                .findFirst()
+                .orElseThrow());
     }
 
     static ServerDefinition kv(GroupPosition position) {
@@ -70,7 +80,7 @@ final class ReferenceGroup implements AutoCloseable {
         return RaftOnlyServer.define(new RaftNodeFactory(), position);
     }
 
-    static ServerDefinition config(GroupPosition position) {
+    public static ServerDefinition config(GroupPosition position) {
         return ProcessLayers.configServer(CODE).define(position, OPTIONS, Config.DEFAULT_BUCKETS);
     }
 
@@ -80,7 +90,7 @@ final class ReferenceGroup implements AutoCloseable {
     }
 
     /** Starts all servers of the groups at once, and waits until their nodes run. */
-    static void start(Collection<ReferenceGroup> groups) throws IOException, DataDirectoryException {
+    public static void start(Collection<ReferenceGroup> groups) throws IOException, DataDirectoryException {
         for (ReferenceGroup group : groups) {
             group.open();
         }

@@ -7,19 +7,29 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
 import io.multiraft.config.ConfigLayers;
+import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.cluster.ReferenceGroup;
+import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.testing.Releases;
 import io.multiraft.host.HostListener;
+import io.multiraft.host.server.ClientHost;
 import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.transport.Routes;
+import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.node.ForwardingNodeContext;
+import io.multiraft.node.Node;
+import io.multiraft.node.NodeContext;
 import io.multiraft.service.ServiceOptions;
-import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
@@ -29,17 +39,22 @@ import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.solutions.lab1.RaftNodeFactory;
 import io.multiraft.solutions.lab2.ReplicaFactory;
-import io.multiraft.solutions.lab2.StoreFactory;
 import io.multiraft.solutions.lab3.ConfigApplicationFactory;
-import io.multiraft.solutions.lab4.ShardKvFactory;
+import io.multiraft.solutions.lab4.TransactionFactory;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.layer.TxnClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each release has left a cluster that was killed in the middle of two handovers. */
 class StoredClusterTest {
     private static final Address CONFIG_SERVER = new Address("127.0.0.1:22121");
+    private static final Implementations CODE = ReferenceGroup.codeWith(new TransactionFactory());
 
     /** The stored addresses are routed to ports that the operating system chooses. */
     private final Map<Address, Address> routes = new HashMap<>();
@@ -66,7 +82,8 @@ class StoredClusterTest {
 
     @ParameterizedTest
     @MethodSource("io.multiraft.grader.testing.Releases#all")
-    void theHandoversAreCompletedAndAllValuesAreThere(String release, @TempDir Path folder) throws Exception {
+    void theHandoversAreCompletedAndAllValuesAreThereAndAcceptATransaction(String release, @TempDir Path folder)
+            throws Exception {
         Path data = Releases.unpack(release, "transfer", folder);
         start(
                 new ConfigLayers(new RaftNodeFactory(), new ReplicaFactory(), new ConfigApplicationFactory())
@@ -83,21 +100,47 @@ class StoredClusterTest {
 
         List<String> expected = Files.readAllLines(data.resolve("expected.tsv"));
         assertThat(expected).hasSize(10);
+        Transaction appends = Transaction.EMPTY;
+        for (String line : expected) {
+            appends = appends.append(line.substring(0, line.indexOf('\t')), "?");
+        }
+        assertThat(transact(appends)).isInstanceOf(TxnResult.Committed.class);
         for (String line : expected) {
             List<String> fields = Splitter.on('\t').splitToList(line);
             String value = fields.get(1).repeat(Integer.parseInt(fields.get(2)));
             execute(Operation.APPEND, fields.get(0), "!");
-            assertThat(execute(Operation.GET, fields.get(0), "").equals(value + "!"))
+            assertThat(execute(Operation.GET, fields.get(0), "").equals(value + "?!"))
                     .as(fields.get(0))
                     .isTrue();
+        }
+    }
+
+    private TxnResult transact(Transaction transaction) throws IOException {
+        TxnClient client = new Destination.Sharded(List.of(CONFIG_SERVER))
+                .createTxnClient(CODE, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2)));
+        Node routed = (context, services) -> client.start(new RoutingContext(context), services);
+        try (ClientHost<Node> host = ClientHost.open(new Address("client"), List.of(routed))) {
+            return host.<TxnResult>call(0, (node, onResult) -> client.execute(transaction, onResult))
+                    .join();
+        }
+    }
+
+    private final class RoutingContext extends ForwardingNodeContext {
+        RoutingContext(NodeContext context) {
+            super(context);
+        }
+
+        @Override
+        public <Q, R> void call(
+                Address peer, MethodDescriptor<Q, R> rpc, Q request, CallOptions options, Consumer<R> onReply) {
+            super.call(routes.get(peer), rpc, request, options, onReply);
         }
     }
 
     private void startGroup(int gid, Path data) throws Exception {
         List<Address> members = List.of(new Address("127.0.0.1:" + (22121 + gid)));
         Address address = start(
-                new ShardLayers(new RaftNodeFactory(), new ReplicaFactory(), new StoreFactory(), new ShardKvFactory())
-                        .define(gid, 1, members, List.of(CONFIG_SERVER), ShardOptions.DEFAULT),
+                ProcessLayers.shardServer(CODE).define(gid, 1, members, List.of(CONFIG_SERVER), ShardOptions.DEFAULT),
                 data.resolve("shard-" + gid + "-1"));
         ManagedChannel channel =
                 ManagedChannelBuilder.forTarget(address.text()).usePlaintext().build();

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.cluster.ReferenceGroup;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.host.server.GroupPosition;
@@ -20,15 +21,17 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.service.record.LoggedCommand;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.GroupCommands;
-import io.multiraft.solutions.lab1.RaftNodeFactory;
-import io.multiraft.solutions.lab2.ReplicaFactory;
-import io.multiraft.solutions.lab2.StoreFactory;
-import io.multiraft.solutions.lab4.ShardKvFactory;
+import io.multiraft.solutions.lab4.TransactionFactory;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.WriteBatch;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnMessages;
+import io.multiraft.txn.layer.NoTransactions;
+import io.multiraft.txn.layer.TxnCommands;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,16 +40,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exports the storage of a follower whose leader has vanished. */
 class RecoveredStoreTest {
     private static final GroupPosition POSITION =
             GroupPosition.of(1, Stream.of("n1", "n2", "n3").map(Address::new).toList());
-    private static final Implementations CODE = new Implementations(
-            type -> Stream.of(new RaftNodeFactory(), new ReplicaFactory(), new StoreFactory(), new ShardKvFactory())
-                    .filter(type::isInstance)
-                    .findFirst()
-                    .orElseThrow());
+    private static final Implementations CODE = ReferenceGroup.codeWith(new TransactionFactory());
 
     private final Storage storage = new MemoryStorage(MemoryStorage.Image.EMPTY);
     private final List<String> notices = new ArrayList<>();
@@ -110,6 +111,50 @@ class RecoveredStoreTest {
         assertThat(notices).anyMatch(line -> line.endsWith("--bucket 1"));
         assertThat(export(1)).isEmpty();
         assertThat(entries).containsExactly("a1");
+    }
+
+    private static ByteString inBucket1(TxnRequest request) {
+        return GroupCommands.clientCommand(TxnCommands.wrap(Keys.ofText("a"), request));
+    }
+
+    private static ByteString prepare() {
+        return inBucket1(TxnMessages.prepare(
+                7,
+                List.of(1, 0),
+                Transaction.EMPTY.put("a", "new").put("b", "new").operations()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void locksAreAGapInAServedBucketAndInAFrozenCopy(long owner) {
+        receive(config(1, 1L, 1L), append("a", "1"), prepare(), config(2, 1L, owner));
+
+        assertThat(export(1))
+                .singleElement()
+                .asString()
+                .contains("bucket 1", "unfinished")
+                .endsWith("a, b");
+        assertThat(entries).containsExactly("a1");
+        assertThat(export(0)).isEmpty();
+    }
+
+    @Test
+    void aCommitThatOtherBucketsMayNotKnowIsAGap() {
+        receive(config(1, 1L, 1L), prepare(), inBucket1(TxnMessages.decide(7, true)));
+
+        assertThat(export()).singleElement().asString().contains("records of unfinished transactions");
+        assertThat(entries).containsExactly("anew", "bnew");
+    }
+
+    @Test
+    void codeWithoutTransactionsStopsAtOneInTheLogAndLosesNothing() {
+        receive(config(1, 1L, 1L), prepare(), inBucket1(TxnMessages.finish(7, true)));
+        Implementations older = ReferenceGroup.codeWith(new NoTransactions());
+
+        assertThatThrownBy(() -> new RecoveredStore(storage, POSITION, OptionalLong.of(1), older, notices::add))
+                .hasMessageContainingAll("4E", "--impl");
+        assertThat(export()).isEmpty();
+        assertThat(entries).containsExactly("anew", "bnew");
     }
 
     @Test

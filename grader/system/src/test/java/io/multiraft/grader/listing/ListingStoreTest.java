@@ -124,7 +124,9 @@ class ListingStoreTest {
 
     @Test
     void aServerWithoutTheWrapperIsNotTakenForEmpty() {
-        state.put(Keys.ofLong(0), Page.newBuilder().setDone(true).build().toByteString());
+        state.put(
+                ListingStore.MARKER.concat(Keys.ofLong(0)),
+                Page.newBuilder().setDone(true).build().toByteString());
         assertThatThrownBy(() -> list(new StoreFactory().create(KvLimits.DEFAULT), 1))
                 .hasMessageContaining("cannot list keys");
     }

@@ -15,6 +15,9 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.rpc.TxnOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
@@ -35,14 +38,20 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
         return await(command, store.execute(command));
     }
 
+    TxnResult transact(Transaction transaction) {
+        List<ByteString> keys =
+                transaction.operations().stream().map(TxnOperation::getKey).toList();
+        return withNotice(keys, () -> BlockingKvClient.await(store.execute(transaction), TxnResult.Unknown::new));
+    }
+
     KvResult await(KvCommand command, Future<KvResult> result) {
         return result.isDone()
                 ? BlockingKvClient.await(result)
-                : withNotice(command.getKey(), () -> BlockingKvClient.await(result));
+                : withNotice(List.of(command.getKey()), () -> BlockingKvClient.await(result));
     }
 
-    private <T> T withNotice(ByteString key, Supplier<T> command) {
-        return WaitingNotice.execute(command, timeoutSeconds, () -> target.findMissing(key), notices);
+    private <T> T withNotice(List<ByteString> keys, Supplier<T> command) {
+        return WaitingNotice.execute(command, timeoutSeconds, () -> target.findMissing(keys), notices);
     }
 
     @Override
@@ -53,7 +62,7 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
         try (BlockingConfigClient client =
                 BlockingConfigClient.open(sharded.configServers(), Duration.ofSeconds(timeoutSeconds))) {
             ConfigResult result =
-                    withNotice(ByteString.EMPTY, () -> client.execute(ConfigCommands.query(ConfigCommands.LATEST)));
+                    withNotice(List.of(), () -> client.execute(ConfigCommands.query(ConfigCommands.LATEST)));
             if (result instanceof ConfigResult.Found found) {
                 return found.config().buckets().size();
             }
@@ -66,7 +75,10 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
     public List<String> list(SortedSet<Integer> buckets, KeyLister lister) {
         IntStream.range(0, lister.bucketCount())
                 .filter(bucket -> buckets.isEmpty() || buckets.contains(bucket))
-                .forEach(bucket -> lister.list(bucket, this::execute));
+                .forEach(bucket -> {
+                    lister.awaitTransactions(bucket, this::execute);
+                    lister.list(bucket, this::execute);
+                });
         return List.of();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import io.multiraft.client.KeyValueStore;
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.course.LabStep;
@@ -8,10 +9,12 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -33,14 +36,28 @@ final class ConnectionOptions extends CommandOutput {
 
     /** Starts clients of the chosen cluster. */
     ClusterConnection open(LayerOptions layers, KvClientOptions options, int sessions) {
+        return open(layers, options, sessions, /* withTransactions= */ false);
+    }
+
+    /** Starts a client that also executes transactions. */
+    ClusterConnection openForTransactions(LayerOptions layers) {
+        return open(layers, KvClientOptions.DEFAULT, 1, /* withTransactions= */ true);
+    }
+
+    private ClusterConnection open(
+            LayerOptions layers, KvClientOptions options, int sessions, boolean withTransactions) {
         if (timeoutSeconds < 1) {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         Destination target = destinationOptions.destination();
         Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
-        BlockingKvClient client = BlockingKvClient.open(
-                () -> target.createClient(code, options.withDeadline(timeout)), sessions, timeout);
+        KvClientOptions limited = options.withDeadline(timeout);
+        Supplier<KvClient> clients = () -> target.createClient(code, limited);
+        BlockingKvClient client = withTransactions
+                ? BlockingKvClient.open(() ->
+                        KeyValueStore.open(clients, () -> target.createTxnClient(code, limited), sessions, timeout))
+                : BlockingKvClient.open(clients, sessions, timeout);
         return new ClusterConnection(target, client.store(), timeoutSeconds, this::printNotice);
     }
 }

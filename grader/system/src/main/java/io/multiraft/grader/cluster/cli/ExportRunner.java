@@ -47,7 +47,7 @@ final class ExportRunner extends CommandOutput {
     int printKeys() {
         ExportTarget.Pipe target = new ExportTarget.Pipe(System.out, false);
         try {
-            return list(false, page -> target.write(linesOf(page, JsonLine::formatKey)))
+            return list(false, page -> target.write(linesOf(page, entry -> JsonLine.formatKey(entry.getKey()))))
                     ? ExitCode.OK
                     : ExitCode.FAILURE;
         } catch (IncompleteException e) {

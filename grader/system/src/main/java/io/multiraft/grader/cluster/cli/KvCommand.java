@@ -8,6 +8,7 @@ import io.multiraft.kv.rpc.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +48,13 @@ public final class KvCommand {
     @Command(name = "delete", mixinStandardHelpOptions = true, sortOptions = false)
     int delete(@Parameters(paramLabel = "KEY", descriptionKey = "KEY") String key, @Mixin KvCommandRunner runner) {
         return runner.execute(Operation.DELETE, key, ByteString.EMPTY);
+    }
+
+    @Command(name = "txn", mixinStandardHelpOptions = true, sortOptions = false)
+    int txn(
+            @Parameters(arity = "1..*", paramLabel = "OPERATION", descriptionKey = "OPERATION") List<String> words,
+            @Mixin TxnRunner runner) {
+        return runner.execute(TxnWords.parse(words));
     }
 
     @Command(name = "keys", mixinStandardHelpOptions = true, sortOptions = false)

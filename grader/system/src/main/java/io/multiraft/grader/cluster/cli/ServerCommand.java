@@ -7,7 +7,7 @@ import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.AllLayerOptions;
-import io.multiraft.grader.options.ShardLayerOptions;
+import io.multiraft.grader.options.StoreLayerOptions;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvLimits;
@@ -50,7 +50,7 @@ public final class ServerCommand {
             @Option(names = "--gid", paramLabel = "N", required = true) long gid,
             @Mixin ServerRunner server,
             @Option(names = "--config", paramLabel = "HOST:PORT,…", required = true) String config,
-            @Mixin ShardLayerOptions layers) {
+            @Mixin StoreLayerOptions layers) {
         if (gid <= Config.UNASSIGNED) {
             throw new IllegalArgumentException(Text.format("usage.value-not-positive", "--gid", gid));
         }

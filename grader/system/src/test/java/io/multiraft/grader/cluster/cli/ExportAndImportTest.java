@@ -118,6 +118,7 @@ class ExportAndImportTest {
         Path in = Files.write(folder.resolve("in"), Iterables.concat(lines, List.of("{")));
         Path out = folder.resolve("out");
         assertThat(kv(2, "import", in, "--servers", first)).contains("line 2501");
+        assertThat(kv(2, "txn", "get", "a", "--servers", first)).contains("lab 2 has no transactions");
         assertThat(kv(0, "export", out, "--servers", first)).contains("exported 0 keys");
 
         Files.write(in, Iterables.concat(List.of("{\"key\":\"k0\",\"value\":\"replaced\"}"), lines));
