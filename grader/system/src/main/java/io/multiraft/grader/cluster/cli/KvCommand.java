@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.Operation;
