@@ -20,6 +20,7 @@ import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.raft.Role;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.ShardServer;
 import java.util.ArrayDeque;
@@ -104,7 +105,7 @@ final class SimulatedTestbed implements Testbed {
         List<Address> members = serversOf(gid);
         ShardServer node = ExperimentFailure.guard(
                 members.get(server),
-                () -> new ShardServer(ProcessLayers.shardServer(code), gid, members, configServers, OPTIONS));
+                () -> new ShardServer(layersWithoutTransactions(), gid, members, configServers, OPTIONS));
         serversByMachine.computeIfAbsent(machine, key -> new ArrayList<>()).add(node);
         start(members.get(server), machine, node).holdTimers(server == 0 ? 0 : START_MICROS);
     }
@@ -208,4 +209,9 @@ final class SimulatedTestbed implements Testbed {
 
     @Override
     public void close() {}
+
+    /** No experiment has transactions. Their recovery would make the figures of a seed depend on optional steps. */
+    private ShardLayers layersWithoutTransactions() {
+        return new ShardLayers(code.raft(), code.service(), code.kvStore(), code.shard());
+    }
 }
