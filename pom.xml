@@ -75,7 +75,6 @@
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <javaparser.version>3.28.2</javaparser.version>
-    <pcollections.version>4.0.2</pcollections.version>
     <prometheus.version>1.10.0</prometheus.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb.version>0.12</leveldb.version>
@@ -154,11 +153,6 @@
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-tree</artifactId>
         <version>9.9.1</version>
-      </dependency>
-      <dependency>
-        <groupId>org.pcollections</groupId>
-        <artifactId>pcollections</artifactId>
-        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.fusesource.leveldbjni</groupId>

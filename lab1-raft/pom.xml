@@ -11,13 +11,6 @@
   <artifactId>lab1-raft-core</artifactId>
   <name>Lab 1: Raft</name>
 
-  <dependencies>
-    <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-    </dependency>
-  </dependencies>
-
   <build>
     <plugins>
       <plugin>

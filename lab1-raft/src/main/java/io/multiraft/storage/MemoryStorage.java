@@ -2,14 +2,13 @@
 package io.multiraft.storage;
 
 import com.google.protobuf.ByteString;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.pcollections.TreePMap;
 
 /**
  * A storage engine in memory. Its content is an immutable {@link Image}, so that views and copies are cheap. The
@@ -17,9 +16,6 @@ import org.pcollections.TreePMap;
  * leave on disk.
  */
 public class MemoryStorage implements Storage {
-
-    private static final Comparator<ByteString> KEY_ORDER = MemoryStorage::compareUnsigned;
-    private static final TreePMap<ByteString, ByteString> NO_RECORDS = TreePMap.empty(KEY_ORDER);
 
     private Image image;
 
@@ -31,22 +27,26 @@ public class MemoryStorage implements Storage {
     /** The complete content of a storage engine at one point in time. Immutable. */
     public static final class Image implements StorageView {
         /** An image without records. */
-        public static final Image EMPTY = new Image(Map.of());
+        public static final Image EMPTY = new Image(new String[0], new RecordTree[0]);
 
-        private final Map<String, TreePMap<ByteString, ByteString>> keyspaces;
+        /** The keyspaces, and the records of each. There are only a few, and each write copies the second array. */
+        private final String[] names;
 
-        private Image(Map<String, TreePMap<ByteString, ByteString>> keyspaces) {
+        private final RecordTree[] keyspaces;
+
+        private Image(String[] names, RecordTree[] keyspaces) {
+            this.names = names;
             this.keyspaces = keyspaces;
         }
 
         @Override
         public Optional<ByteString> get(String keyspace, ByteString key) {
-            return Optional.ofNullable(records(keyspace).get(key));
+            return Optional.ofNullable(records(keyspace).get(Objects.requireNonNull(key, "key")));
         }
 
         @Override
         public Cursor scan(String keyspace, ByteString from, ByteString to) {
-            return new MapCursor(range(records(keyspace), from, to).entrySet().iterator());
+            return new MapCursor(records(keyspace).range(from, to));
         }
 
         @Override
@@ -63,8 +63,10 @@ public class MemoryStorage implements Storage {
         /** Total size of all keys and values in {@code keyspace}, in bytes. */
         public long sizeBytes(String keyspace) {
             long size = 0;
-            for (Map.Entry<ByteString, ByteString> record : records(keyspace).entrySet()) {
-                size += record.getKey().size() + record.getValue().size();
+            Iterator<StoredRecord> all = records(keyspace).range(ByteString.EMPTY, ByteString.EMPTY);
+            while (all.hasNext()) {
+                StoredRecord record = all.next();
+                size += record.key().size() + record.value().size();
             }
             return size;
         }
@@ -72,62 +74,56 @@ public class MemoryStorage implements Storage {
         /** The records by keyspace and key; for tests and messages. */
         public Map<String, Map<ByteString, ByteString>> toMap() {
             Map<String, Map<ByteString, ByteString>> content = new TreeMap<>();
-            keyspaces.forEach((name, records) -> {
-                if (!records.isEmpty()) {
-                    content.put(name, records);
+            for (int i = 0; i < names.length; i++) {
+                if (!keyspaces[i].isEmpty()) {
+                    content.put(names[i], keyspaces[i]);
                 }
-            });
+            }
             return content;
         }
 
-        private TreePMap<ByteString, ByteString> records(String keyspace) {
-            return keyspaces.getOrDefault(keyspace, NO_RECORDS);
+        /** The position of a keyspace; the number of keyspaces if it is new. */
+        private int positionOf(String keyspace) {
+            int position = 0;
+            while (position < names.length && !names[position].equals(keyspace)) {
+                position++;
+            }
+            return position;
         }
 
-        private Image with(WriteBatch batch) {
-            Map<String, TreePMap<ByteString, ByteString>> updated = new HashMap<>(keyspaces);
-            batch.operations().forEach(operation -> apply(updated, operation));
-            return new Image(updated);
+        private RecordTree records(String keyspace) {
+            int position = positionOf(keyspace);
+            return position < names.length ? keyspaces[position] : RecordTree.EMPTY;
         }
 
-        private static void apply(
-                Map<String, TreePMap<ByteString, ByteString>> keyspaces, WriteBatch.Operation operation) {
+        private Image with(WriteBatch.Operation operation) {
             if (operation instanceof WriteBatch.Put put) {
-                keyspaces.put(
-                        put.keyspace(), recordsOf(keyspaces, put.keyspace()).plus(put.key(), put.value()));
+                return with(put.keyspace(), records(put.keyspace()).plus(put.key(), put.value()));
             } else if (operation instanceof WriteBatch.Delete delete) {
-                keyspaces.put(
-                        delete.keyspace(),
-                        recordsOf(keyspaces, delete.keyspace()).minus(delete.key()));
+                return with(delete.keyspace(), records(delete.keyspace()).minus(delete.key()));
             } else if (operation instanceof WriteBatch.DeleteRange delete) {
-                keyspaces.put(
-                        delete.keyspace(),
-                        without(recordsOf(keyspaces, delete.keyspace()), delete.from(), delete.to()));
-            } else if (operation instanceof WriteBatch.Replace replace) {
-                keyspaces.put(replace.target(), recordsOf(keyspaces, replace.source()));
-                keyspaces.remove(replace.source());
+                return with(delete.keyspace(), records(delete.keyspace()).minusRange(delete.from(), delete.to()));
             }
+            WriteBatch.Replace replace = (WriteBatch.Replace) operation;
+            return with(replace.target(), records(replace.source())).with(replace.source(), RecordTree.EMPTY);
         }
 
-        private static TreePMap<ByteString, ByteString> recordsOf(
-                Map<String, TreePMap<ByteString, ByteString>> keyspaces, String keyspace) {
-            return keyspaces.getOrDefault(keyspace, NO_RECORDS);
-        }
-
-        private static TreePMap<ByteString, ByteString> range(
-                TreePMap<ByteString, ByteString> records, ByteString from, ByteString to) {
-            if (to.isEmpty()) {
-                return from.isEmpty() ? records : records.tailMap(from, true);
+        private Image with(String keyspace, RecordTree records) {
+            int position = positionOf(keyspace);
+            String[] newNames = names;
+            if (position == names.length) {
+                int unused = 0;
+                while (unused < names.length && !keyspaces[unused].isEmpty()) {
+                    unused++;
+                }
+                position = unused;
+                newNames = Arrays.copyOf(names, Math.max(names.length, position + 1));
+                newNames[position] = keyspace;
             }
-            return compareUnsigned(from, to) >= 0 ? NO_RECORDS : records.subMap(from, true, to, false);
-        }
-
-        private static TreePMap<ByteString, ByteString> without(
-                TreePMap<ByteString, ByteString> records, ByteString from, ByteString to) {
-            if (from.isEmpty() && to.isEmpty()) {
-                return NO_RECORDS;
-            }
-            return records.minusAll(range(records, from, to).keySet());
+            RecordTree[] updated = new RecordTree[newNames.length];
+            System.arraycopy(keyspaces, 0, updated, 0, keyspaces.length);
+            updated[position] = records;
+            return new Image(newNames, updated);
         }
     }
 
@@ -138,7 +134,12 @@ public class MemoryStorage implements Storage {
 
     @Override
     public void write(Durability durability, WriteBatch batch) {
-        image = image.with(batch);
+        Image updated = image;
+        List<WriteBatch.Operation> operations = batch.operations();
+        for (int i = 0; i < operations.size(); i++) {
+            updated = updated.with(operations.get(i));
+        }
+        image = updated;
     }
 
     @Override
@@ -154,17 +155,6 @@ public class MemoryStorage implements Storage {
     @Override
     public StorageView view() {
         return new ImageView(image);
-    }
-
-    private static int compareUnsigned(ByteString left, ByteString right) {
-        int common = Math.min(left.size(), right.size());
-        for (int i = 0; i < common; i++) {
-            int difference = (left.byteAt(i) & 0xff) - (right.byteAt(i) & 0xff);
-            if (difference != 0) {
-                return difference;
-            }
-        }
-        return left.size() - right.size();
     }
 
     /** A view of an image. As in other storage engines, it cannot be used after it was closed. */
@@ -201,28 +191,28 @@ public class MemoryStorage implements Storage {
     }
 
     private static final class MapCursor implements Cursor {
-        private final Iterator<Map.Entry<ByteString, ByteString>> records;
+        private final Iterator<StoredRecord> records;
         private boolean closed;
 
-        MapCursor(Iterator<Map.Entry<ByteString, ByteString>> records) {
+        MapCursor(Iterator<StoredRecord> records) {
             this.records = records;
         }
 
         @Override
         public boolean hasNext() {
-            if (closed) {
-                throw new IllegalStateException("the cursor is closed");
-            }
-            return records.hasNext();
+            return openRecords().hasNext();
         }
 
         @Override
         public StoredRecord next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException("the cursor has no more records");
+            return openRecords().next();
+        }
+
+        private Iterator<StoredRecord> openRecords() {
+            if (closed) {
+                throw new IllegalStateException("the cursor is closed");
             }
-            Map.Entry<ByteString, ByteString> record = records.next();
-            return new StoredRecord(record.getKey(), record.getValue());
+            return records;
         }
 
         @Override
