@@ -54,6 +54,10 @@ final class MessageReader {
     }
 
     long readNumber() {
+        return position < buffer.length && buffer[position] >= 0 ? buffer[position++] : readLongNumber();
+    }
+
+    private long readLongNumber() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             int next = readByte();

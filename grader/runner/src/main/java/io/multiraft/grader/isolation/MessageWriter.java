@@ -39,6 +39,14 @@ final class MessageWriter {
 
     /** Writes a number in 1 to 10 bytes; small positive numbers take the fewest. */
     void writeNumber(long value) {
+        if (value >>> 7 == 0) {
+            writeByte((int) value);
+        } else {
+            writeLongNumber(value);
+        }
+    }
+
+    private void writeLongNumber(long value) {
         reserve(10);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {

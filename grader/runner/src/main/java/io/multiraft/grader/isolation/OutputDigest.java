@@ -21,6 +21,10 @@ final class OutputDigest {
     void add(byte[] buffer, int offset, int length) {
         if (buffer[offset] == CallProtocol.THROW) {
             addException(new MessageReader(Arrays.copyOfRange(buffer, offset + 1, offset + length)));
+        } else if (length >= BLOCK_BYTES) {
+            block.writeNumber(length);
+            hashBlock();
+            hasher.putBytes(buffer, offset, length);
         } else {
             block.writeNumber(length);
             block.append(buffer, offset, length);

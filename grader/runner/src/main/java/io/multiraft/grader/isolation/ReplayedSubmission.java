@@ -113,11 +113,16 @@ public final class ReplayedSubmission extends SubmissionProxy {
             inputBytes += length;
             if (inputBytes > MAX_REPLAYED_BYTES) {
                 throw new InvalidRecordException(Text.of("run.read-too-much"));
-            } else if (!isOverInputLimit()) {
-                block.append(buffer, 0, length);
+            } else if (isOverInputLimit()) {
+                return;
             }
-            if (block.size() >= BLOCK_BYTES) {
+            if (block.size() + length > BLOCK_BYTES) {
                 endBlock();
+            }
+            if (length > BLOCK_BYTES) {
+                input = input.concat(ByteString.copyFrom(buffer, 0, length));
+            } else {
+                block.append(buffer, 0, length);
             }
         }
 

@@ -4,10 +4,13 @@ package io.multiraft.grader.isolation;
 import com.google.protobuf.Internal;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +43,11 @@ abstract sealed class ValueType {
     }
 
     private static ValueType create(int number, Class<?> type) {
+        if (type == Address.class) {
+            return new OfAddress(number);
+        } else if (type == CallOptions.class) {
+            return new OfCallOptions(number);
+        }
         return type.isRecord()
                 ? new OfRecord(number, type)
                 : type.isEnum() ? new OfEnum(number, type) : new OfMessage(number, type);
@@ -73,7 +81,7 @@ abstract sealed class ValueType {
 
         @Override
         void write(MessageWriter out, Endpoint side, Object value) {
-            out.writeNumber(constants.indexOf(value));
+            out.writeNumber(((Enum<?>) value).ordinal());
         }
 
         @Override
@@ -98,6 +106,42 @@ abstract sealed class ValueType {
         @Override
         Object read(MessageReader in, Endpoint side, int depth) {
             return in.readMessage(prototype);
+        }
+    }
+
+    /** Every remote call has an address and options, so these two records do without reflection. */
+    private static final class OfAddress extends ValueType {
+        OfAddress(int number) {
+            super(number, Address.class);
+        }
+
+        @Override
+        void write(MessageWriter out, Endpoint side, Object value) {
+            out.writeText(((Address) value).text());
+        }
+
+        @Override
+        Object read(MessageReader in, Endpoint side, int depth) {
+            return new Address(in.readText());
+        }
+    }
+
+    private static final class OfCallOptions extends ValueType {
+        OfCallOptions(int number) {
+            super(number, CallOptions.class);
+        }
+
+        @Override
+        void write(MessageWriter out, Endpoint side, Object value) {
+            CallOptions options = (CallOptions) value;
+            out.writeSigned(options.deadline().getSeconds());
+            out.writeSigned(options.deadline().getNano());
+            out.writeNumber(options.beforeFsync() ? 1 : 0);
+        }
+
+        @Override
+        Object read(MessageReader in, Endpoint side, int depth) {
+            return new CallOptions(Duration.ofSeconds(in.readSigned(), in.readSigned()), in.readNumber(1) == 1);
         }
     }
 

@@ -49,6 +49,16 @@ final class Values {
 
     private static final int MAX_DEPTH = 12;
 
+    /** A test for an interface is slow if it fails, and would fail three times for each callback. */
+    private static final ClassValue<Boolean> IS_COLLECTION = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return List.class.isAssignableFrom(type)
+                    || Set.class.isAssignableFrom(type)
+                    || Map.class.isAssignableFrom(type);
+        }
+    };
+
     private Values() {}
 
     // ---- writing --------------------------------------------------------------------------------------------------
@@ -95,7 +105,18 @@ final class Values {
         } else if (value instanceof Optional<?> optional) {
             out.writeByte(optional.isPresent() ? PRESENT : EMPTY);
             optional.ifPresent(content -> write(out, side, content, Object.class));
-        } else if (value instanceof List<?> list) {
+        } else if (IS_COLLECTION.get(value.getClass())) {
+            writeCollection(out, side, value);
+        } else if (value instanceof Double number) {
+            out.writeByte(DOUBLE);
+            out.writeNumber(Double.doubleToRawLongBits(number));
+        } else {
+            writeReference(out, side, value, declared);
+        }
+    }
+
+    private static void writeCollection(MessageWriter out, Endpoint side, Object value) {
+        if (value instanceof List<?> list) {
             out.writeByte(LIST);
             writeElements(out, side, list);
         } else if (value instanceof Set<?> set) {
@@ -106,17 +127,14 @@ final class Values {
             Map<?, ?> sorted = new TreeMap<>(map);
             writeElements(out, side, sorted.keySet());
             writeElements(out, side, sorted.values());
-        } else if (value instanceof Double number) {
-            out.writeByte(DOUBLE);
-            out.writeNumber(Double.doubleToRawLongBits(number));
-        } else {
-            writeReference(out, side, value, declared);
         }
     }
 
     private static void writeElements(MessageWriter out, Endpoint side, Collection<?> elements) {
         out.writeNumber(elements.size());
-        elements.forEach(element -> write(out, side, element, Object.class));
+        for (Object element : elements) {
+            write(out, side, element, Object.class);
+        }
     }
 
     private static void writeReference(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
@@ -214,14 +232,8 @@ final class Values {
             return type.passDirectly(value, from, to, isWritten);
         } else if (value instanceof Optional<?> optional) {
             return optional.map(content -> passDirectly(content, Object.class, from, to, isWritten));
-        } else if (value instanceof ArrayList<?> list) {
-            return new ArrayList<>(list); // a copy, so that modifications by the other side are noticed
-        } else if (value instanceof List<?> list) {
-            return Collections.unmodifiableList(new ArrayList<>(list));
-        } else if (value instanceof Set<?> set) {
-            return Collections.unmodifiableSet(new LinkedHashSet<>(inOrder(set)));
-        } else if (value instanceof Map<?, ?> map) {
-            return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+        } else if (IS_COLLECTION.get(value.getClass())) {
+            return copyOfCollection(value);
         }
         int number = from.numberAtOtherSide(value);
         if (number >= 0) {
@@ -231,6 +243,17 @@ final class Values {
             from.addPassed(value);
         }
         return to.receive(BoundaryTypes.interfaceOf(value, declared));
+    }
+
+    private static Object copyOfCollection(Object value) {
+        if (value instanceof ArrayList<?> list) {
+            return new ArrayList<>(list); // a copy, so that modifications by the other side are noticed
+        } else if (value instanceof List<?> list) {
+            return Collections.unmodifiableList(new ArrayList<>(list));
+        } else if (value instanceof Set<?> set) {
+            return Collections.unmodifiableSet(new LinkedHashSet<>(inOrder(set)));
+        }
+        return Collections.unmodifiableSortedMap(new TreeMap<>((Map<?, ?>) value));
     }
 
     private static boolean isPlain(Object value) {

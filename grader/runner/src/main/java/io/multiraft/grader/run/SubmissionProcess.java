@@ -38,6 +38,9 @@ final class SubmissionProcess implements AutoCloseable {
     private volatile boolean isBusy;
     private volatile boolean isClosed;
 
+    /** As {@link #guard} has found them last. Each search reads the state of all processes of the machine. */
+    private volatile List<ProcessHandle> descendants = List.of();
+
     SubmissionProcess(Sandbox sandbox, String role, CompiledLayers classes, List<String> options) {
         List<String> allOptions = new ArrayList<>(List.of(
                 "-XX:+UseSerialGC",
@@ -112,7 +115,7 @@ final class SubmissionProcess implements AutoCloseable {
     }
 
     private Duration processorTime() {
-        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        return Stream.concat(Stream.of(process.toHandle()), descendants.stream())
                 .flatMap(each -> each.info().totalCpuDuration().stream())
                 .reduce(Duration.ZERO, Duration::plus);
     }
@@ -123,12 +126,13 @@ final class SubmissionProcess implements AutoCloseable {
         int idleSeconds = 0;
         try {
             while (!process.waitFor(1, TimeUnit.SECONDS)) {
+                descendants = process.descendants().toList();
                 Duration used = processorTime();
                 idleSeconds = isBusy && used.equals(usedBefore) ? idleSeconds + 1 : 0;
                 usedBefore = used;
                 boolean isOverdue = idleSeconds > MAX_IDLE_SECONDS
                         || used.minus(processorTimeAtRequest).compareTo(MAX_PROCESSOR_TIME) > 0;
-                if ((isBusy && isOverdue) || process.descendants().count() > MAX_DESCENDANTS) {
+                if ((isBusy && isOverdue) || descendants.size() > MAX_DESCENDANTS) {
                     close();
                 }
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.isolation.RecordedSubmission;
@@ -18,6 +19,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The child process that runs code under test for {@link IsolatedWorkers}. The grader does not trust anything that this
@@ -40,9 +42,11 @@ final class SubmissionWorker {
     private final DataOutputStream replies =
             new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16));
     private final Implementations submission;
+    private final Supplier<Object[]> factories;
 
     private SubmissionWorker() throws IOException {
         submission = new Implementations(Json.parse(readText(), CompiledLayers.class));
+        factories = Suppliers.memoize(() -> RepeatedIncarnation.factories(submission));
     }
 
     /**
@@ -131,7 +135,7 @@ final class SubmissionWorker {
     /** Repeats one incarnation of a server and sends a digest of what it did. */
     private void repeat() throws IOException {
         byte[] input = readBytes();
-        ByteString digest = RepeatedIncarnation.repeat(RepeatedIncarnation.factories(submission), input);
+        ByteString digest = RepeatedIncarnation.repeat(factories.get(), input);
         replies.writeInt(digest.size());
         digest.writeTo(replies);
         if (requests.available() == 0) {
