@@ -7,6 +7,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.text.Language;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,13 +107,13 @@ final class GradingProcess {
      * all for a fast SHA-256.
      */
     private List<String> javaOptions(Settings settings) {
-        return List.of(
+        List<String> options = new ArrayList<>(JavaOptions.FOR_SIMULATIONS);
+        options.addAll(List.of(
                 "-XX:TieredStopAtLevel=" + (settings.isolated() ? 4 : 1),
-                "-XX:FreqInlineSize=100",
-                "-XX:InlineSmallCode=600",
                 "-Xmx1g",
                 "-Dlab.home=" + home,
-                "-Dlab.endsWithParent=true");
+                "-Dlab.endsWithParent=true"));
+        return options;
     }
 
     private Outcome run(List<String> command, Path folder, Path reportFile) throws IOException {

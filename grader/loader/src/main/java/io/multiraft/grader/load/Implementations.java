@@ -39,8 +39,12 @@ public final class Implementations {
 
     /** Loads the layers from compiled classes. */
     public Implementations(CompiledLayers classes) {
+        this(classes, new LoadedPackages());
+    }
+
+    Implementations(CompiledLayers classes, LoadedPackages packages) {
         boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
-        this.source = loadingFrom(classes::packageOf, /* showsReference= */ isAllReference);
+        this.source = loadingFrom(packages, classes::packageOf, /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
     }
 
@@ -50,16 +54,13 @@ public final class Implementations {
         this.layers = Set.of(Layer.values());
     }
 
-    private static Source loadingFrom(Function<Layer, CompiledPackage> packageOf, boolean showsReference) {
-        Map<CompiledPackage, LayerClassLoader> loaders = new HashMap<>();
-        return type -> loaders.computeIfAbsent(
-                        packageOf.apply(Layer.providing(type)),
-                        key -> new LayerClassLoader(
-                                        Path.of(key.folder()),
-                                        key.packageName(),
-                                        Implementations.class.getClassLoader())
-                                .showingFields(!key.belongsToReference() || (showsReference && !key.wasPublished())))
-                .createFactory(type);
+    private static Source loadingFrom(
+            LoadedPackages packages, Function<Layer, CompiledPackage> packageOf, boolean showsReference) {
+        return type -> {
+            CompiledPackage classes = packageOf.apply(Layer.providing(type));
+            boolean showsFields = !classes.belongsToReference() || (showsReference && !classes.wasPublished());
+            return packages.loader(classes, showsFields).createFactory(type);
+        };
     }
 
     /**
@@ -75,8 +76,8 @@ public final class Implementations {
         }
         LayerCompiler compiler = new LayerCompiler(home());
         ImplementationChoice finalChoice = choice;
-        return new Implementations(
-                loadingFrom(layer -> compiler.compile(finalChoice, layer), /* showsReference= */ false));
+        return new Implementations(loadingFrom(
+                new LoadedPackages(), layer -> compiler.compile(finalChoice, layer), /* showsReference= */ false));
     }
 
     /**

@@ -20,6 +20,20 @@ public final class JavaOptions {
     /** A word that may have parts in quotes, as in {@code JAVA_TOOL_OPTIONS}. */
     private static final Pattern WORD = Pattern.compile("(?:[^\\s\"']++|\"[^\"]*+\"|'[^']*+')++");
 
+    /**
+     * The options of each JVM that simulates many runs. A grading is short and executes a lot of different code: with
+     * the usual thresholds and inlining, the optimising compiler would take half of its time.
+     */
+    public static final List<String> FOR_SIMULATIONS = List.of(
+            "-XX:FreqInlineSize=100",
+            "-XX:InlineSmallCode=600",
+            "-XX:Tier4InvocationThreshold=20000",
+            "-XX:Tier4MinInvocationThreshold=2400",
+            "-XX:Tier4CompileThreshold=60000",
+            "-XX:LoopOptsCount=5",
+            "-XX:MaxTenuringThreshold=1",
+            "-XX:MetaspaceSize=128m");
+
     /** What a command demands of the JVM. The script {@code lab} passes the name. */
     enum Workload {
         /** The command should start quickly. */
@@ -34,8 +48,7 @@ public final class JavaOptions {
                 + " -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -Dio.netty.leakDetection.level=disabled"),
 
         /** With {@code --isolated}, this process simulates all runs. */
-        SIMULATION("-XX:+UseSerialGC -Xmx2g -XX:FreqInlineSize=100 -XX:InlineSmallCode=600"
-                + " -XX:-OmitStackTraceInFastThrow");
+        SIMULATION("-XX:+UseSerialGC -Xmx2g -XX:-OmitStackTraceInFastThrow " + String.join(" ", FOR_SIMULATIONS));
 
         private final String options;
 

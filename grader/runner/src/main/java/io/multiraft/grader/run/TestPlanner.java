@@ -9,6 +9,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.text.Text;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,11 @@ final class TestPlanner {
     private final LayerCompiler compiler;
     private final EarlierLabResults earlierLabs;
     private final Set<Text> notes = new LinkedHashSet<>();
+
+    private record Sources(ImplementationChoice choice, List<Layer> layers) {}
+
+    /** Even for cached classes, the compiler reads all sources. */
+    private final Map<Sources, CompiledLayers> compiled = new HashMap<>();
 
     /**
      * Creates a planner.
@@ -56,8 +62,10 @@ final class TestPlanner {
                     layer, layer.belongsTo(test.lab()) ? requested.of(layer) : implementationOfLowerLayer(layer, test));
         }
         Optional<RunOutcome> outcomeWithoutRun = outcomeWithoutRun(test, choice);
-        CompiledLayers classes =
-                outcomeWithoutRun.isPresent() ? new CompiledLayers(Map.of()) : compiler.compile(choice, test.layers());
+        CompiledLayers classes = outcomeWithoutRun.isPresent()
+                ? new CompiledLayers(Map.of())
+                : compiled.computeIfAbsent(
+                        new Sources(choice, test.layers()), key -> compiler.compile(key.choice(), key.layers()));
         return new PlannedTest(test, choice, classes, outcomeWithoutRun);
     }
 

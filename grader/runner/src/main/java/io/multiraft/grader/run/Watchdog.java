@@ -60,10 +60,10 @@ final class Watchdog implements AutoCloseable {
     }
 
     private void sample() {
-        List<StackTraceElement> frames = List.of(watched.getStackTrace());
         long currentProgress = progress.getAsLong();
-        if (currentProgress != lastProgress
-                || CodeUnderTest.innermostFrame(frames).isEmpty()) {
+        // taking a stack trace stops all threads
+        List<StackTraceElement> frames = currentProgress == lastProgress ? frames() : List.of();
+        if (CodeUnderTest.innermostFrame(frames).isEmpty()) {
             lastProgress = currentProgress;
             eventCpuTime = new ThreadCpuTime(watched);
             blockedMillis = 0;
@@ -77,6 +77,10 @@ final class Watchdog implements AutoCloseable {
         checkTimeouts(frames);
     }
 
+    private List<StackTraceElement> frames() {
+        return List.of(watched.getStackTrace());
+    }
+
     private void checkTimeouts(List<StackTraceElement> frames) {
         if (eventCpuTime.totalNanos() > timeouts.eventMillis() * 1_000_000) {
             boolean isOutOfMemory = eventCpuTime.collectorNanos() > eventCpuTime.threadNanos();
@@ -87,7 +91,7 @@ final class Watchdog implements AutoCloseable {
         } else if (blockedMillis > timeouts.blockedMillis()) {
             onHang.accept(Text.of("run.handler-blocked", CodeUnderTest.place(frames)));
         } else if (requestCpuTime.totalNanos() > timeouts.requestMillis() * 1_000_000) {
-            onHang.accept(Text.of("run.too-slow", timeouts.requestMillis() / 1_000, CodeUnderTest.place(frames)));
+            onHang.accept(Text.of("run.too-slow", timeouts.requestMillis() / 1_000, CodeUnderTest.place(frames())));
         }
     }
 

@@ -6,6 +6,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.LoadedPackages;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -31,6 +32,8 @@ import java.util.function.Supplier;
 public final class Worker {
     /** Higher than the number of implementations that a grading uses at the same time. */
     private static final int MAX_LOADED_IMPLEMENTATIONS = 16;
+
+    private static final LoadedPackages PACKAGES = new LoadedPackages();
 
     /** The implementations that were used most recently; they are shared by all requests for the same classes. */
     private static final Map<CompiledLayers, Implementations> LOADED = new LinkedHashMap<>(16, 0.75f, true) {
@@ -188,7 +191,7 @@ public final class Worker {
 
     private static Implementations implementationsFor(RunRequest request) {
         synchronized (LOADED) {
-            return LOADED.computeIfAbsent(request.classes(), Implementations::new);
+            return LOADED.computeIfAbsent(request.classes(), PACKAGES::implementations);
         }
     }
 }

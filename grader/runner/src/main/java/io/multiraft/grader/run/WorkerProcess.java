@@ -5,6 +5,7 @@ import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -60,13 +61,8 @@ final class WorkerProcess implements AutoCloseable {
     /** The JVM options of each process that runs tests, followed by {@code more}. */
     static List<String> jvmOptions(List<String> more) {
         List<String> options = new ArrayList<>(List.of(
-                "-Xmx1g",
-                "-Xmn64m",
-                // a grading is short: with the usual inlining, the JIT compiler would take half of its time
-                "-XX:FreqInlineSize=100",
-                "-XX:InlineSmallCode=600",
-                "-Djqwik.database=",
-                Timeouts.current().jvmOption()));
+                "-Xmx1g", "-Xmn128m", "-Djqwik.database=", Timeouts.current().jvmOption()));
+        options.addAll(JavaOptions.FOR_SIMULATIONS);
         options.addAll(more);
         return options;
     }
