@@ -22,6 +22,17 @@ public record Address(String text) implements Comparable<Address> {
         return text.compareTo(other.text);
     }
 
+    // equals and hashCode are written out, because the generated ones are slow until they are fully compiled
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Address address && text.equals(address.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
     @Override
     public String toString() {
         return text;

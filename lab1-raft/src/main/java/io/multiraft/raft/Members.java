@@ -57,7 +57,9 @@ public record Members(long index, List<Address> voters, List<Address> learners) 
 
     /** The voters, followed by the learners. */
     public List<Address> all() {
-        return Stream.concat(voters.stream(), learners.stream()).toList();
+        return learners.isEmpty()
+                ? voters
+                : Stream.concat(voters.stream(), learners.stream()).toList();
     }
 
     /**

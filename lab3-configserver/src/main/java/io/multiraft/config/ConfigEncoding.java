@@ -4,13 +4,10 @@ package io.multiraft.config;
 import io.multiraft.config.rpc.ConfigRecord;
 import io.multiraft.config.rpc.Group;
 import io.multiraft.node.Address;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Converts configurations to and from protobuf messages, which are used in RPCs and in storage. Equal configurations
@@ -22,15 +19,14 @@ public final class ConfigEncoding {
 
     /** Encodes {@code config}. */
     public static ConfigRecord encode(Config config) {
-        List<Long> owners = List.copyOf(new TreeSet<>(config.buckets().stream()
-                .filter(gid -> gid != Config.UNASSIGNED)
-                .toList()));
-        Map<Long, Integer> positions = new HashMap<>();
-        positions.put(Config.UNASSIGNED, 0);
-        owners.forEach(gid -> positions.put(gid, positions.size()));
-        ConfigRecord.Builder encoded =
-                ConfigRecord.newBuilder().setVersion(config.version()).addAllOwners(owners);
-        config.buckets().forEach(gid -> encoded.addBuckets(positions.get(gid)));
+        long[] owners = owners(config);
+        ConfigRecord.Builder encoded = ConfigRecord.newBuilder().setVersion(config.version());
+        for (long gid : owners) {
+            encoded.addOwners(gid);
+        }
+        for (long gid : config.buckets()) {
+            encoded.addBuckets(gid == Config.UNASSIGNED ? 0 : Arrays.binarySearch(owners, gid) + 1);
+        }
         config.groups().forEach((gid, addresses) -> encoded.addGroups(encodeGroup(gid, addresses)));
         return encoded.build();
     }
@@ -41,24 +37,28 @@ public final class ConfigEncoding {
      * @throws IllegalArgumentException if {@code encoded} is not a valid configuration
      */
     public static Config decode(ConfigRecord encoded) {
-        List<Long> owners = Stream.concat(Stream.of(Config.UNASSIGNED), encoded.getOwnersList().stream())
-                .toList();
-        List<Long> buckets = encoded.getBucketsList().stream()
-                .map(position -> ownerAt(owners, position))
-                .toList();
+        Long[] owners = new Long[encoded.getOwnersCount() + 1];
+        for (int i = 0; i < owners.length; i++) {
+            owners[i] = i == 0 ? Config.UNASSIGNED : encoded.getOwners(i - 1);
+        }
+        Long[] buckets = new Long[encoded.getBucketsCount()];
+        for (int i = 0; i < buckets.length; i++) {
+            buckets[i] = ownerAt(owners, encoded.getBuckets(i));
+        }
         SortedMap<Long, List<Address>> groups = new TreeMap<>();
         for (Group group : encoded.getGroupsList()) {
             groups.put(group.getGid(), decodeAddresses(group));
         }
-        return new Config(encoded.getVersion(), buckets, groups);
+        return new Config(encoded.getVersion(), List.of(buckets), groups);
     }
 
     /** Encodes a group and the addresses of its servers. */
     public static Group encodeGroup(long gid, List<Address> addresses) {
-        return Group.newBuilder()
-                .setGid(gid)
-                .addAllAddresses(addresses.stream().map(Address::text).toList())
-                .build();
+        Group.Builder group = Group.newBuilder().setGid(gid);
+        for (Address address : addresses) {
+            group.addAddresses(address.text());
+        }
+        return group.build();
     }
 
     /**
@@ -67,14 +67,34 @@ public final class ConfigEncoding {
      * @throws IllegalArgumentException if an address is blank
      */
     public static List<Address> decodeAddresses(Group group) {
-        return group.getAddressesList().stream().map(Address::new).toList();
+        Address[] addresses = new Address[group.getAddressesCount()];
+        for (int i = 0; i < addresses.length; i++) {
+            addresses[i] = new Address(group.getAddresses(i));
+        }
+        return List.of(addresses);
     }
 
-    private static Long ownerAt(List<Long> owners, int position) {
-        if (position < 0 || position >= owners.size()) {
-            throw new IllegalArgumentException("a bucket refers to owner " + Integer.toUnsignedString(position)
-                    + ", but the number of owners is " + (owners.size() - 1));
+    /** The groups that own buckets, in ascending order. */
+    private static long[] owners(Config config) {
+        long[] gids = new long[config.buckets().size()];
+        for (int i = 0; i < gids.length; i++) {
+            gids[i] = config.buckets().get(i);
         }
-        return owners.get(position);
+        Arrays.sort(gids);
+        int count = 0;
+        for (long gid : gids) {
+            if (gid != Config.UNASSIGNED && (count == 0 || gid != gids[count - 1])) {
+                gids[count++] = gid;
+            }
+        }
+        return Arrays.copyOf(gids, count);
+    }
+
+    private static Long ownerAt(Long[] owners, int position) {
+        if (position < 0 || position >= owners.length) {
+            throw new IllegalArgumentException("a bucket refers to owner " + Integer.toUnsignedString(position)
+                    + ", but the number of owners is " + (owners.length - 1));
+        }
+        return owners[position];
     }
 }

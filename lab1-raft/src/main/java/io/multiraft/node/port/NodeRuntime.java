@@ -57,7 +57,7 @@ public final class NodeRuntime implements NodePort {
     private final Map<String, Handler> handlers = new HashMap<>();
     private final Map<String, BiConsumer<ByteString, Reply<ByteString>>> taskHandlers = new HashMap<>();
     private final Map<String, Runnable> timers = new HashMap<>();
-    private final Map<Long, PendingCall> pendingCalls = new LinkedHashMap<>();
+    private final Map<Long, PendingCall<?>> pendingCalls = new LinkedHashMap<>();
 
     private List<NodeEffect> effects = new ArrayList<>();
     private long now;
@@ -83,9 +83,9 @@ public final class NodeRuntime implements NodePort {
         if (event instanceof NodeEvent.Request request) {
             deliverRequest(request);
         } else if (event instanceof NodeEvent.Reply reply) {
-            PendingCall call = pendingCalls.remove(reply.callId());
+            PendingCall<?> call = pendingCalls.remove(reply.callId());
             if (call != null && now <= call.expiresAt) {
-                call.onReply.accept(reply.payload());
+                call.complete(reply.payload());
             }
         } else if (event instanceof NodeEvent.TimerFired timer) {
             Runnable task = timers.remove(timer.name());
@@ -127,7 +127,7 @@ public final class NodeRuntime implements NodePort {
 
     private void removeExpiredCalls() {
         // calls are in chronological order, and nearly all have the same timeout: check only the oldest ones
-        Iterator<PendingCall> oldest = pendingCalls.values().iterator();
+        Iterator<PendingCall<?>> oldest = pendingCalls.values().iterator();
         while (oldest.hasNext() && oldest.next().expiresAt < now) {
             oldest.remove();
         }
@@ -159,7 +159,11 @@ public final class NodeRuntime implements NodePort {
         void handle(long requestId, ByteString payload);
     }
 
-    private record PendingCall(long expiresAt, Consumer<ByteString> onReply) {}
+    private record PendingCall<R>(long expiresAt, MethodDescriptor.Marshaller<R> marshaller, Consumer<R> onReply) {
+        void complete(ByteString payload) {
+            onReply.accept(decode(marshaller, payload));
+        }
+    }
 
     /** Sends one reply and throws if there is a second one. */
     private static final class SingleReply<R> implements Reply<R> {
@@ -261,11 +265,7 @@ public final class NodeRuntime implements NodePort {
             removeExpiredCalls();
             long timeoutMicros = options.deadline().toNanos() / 1_000;
             long callId = ++lastCallId;
-            pendingCalls.put(
-                    callId,
-                    new PendingCall(
-                            now + timeoutMicros,
-                            payload -> onReply.accept(decode(rpc.getResponseMarshaller(), payload))));
+            pendingCalls.put(callId, new PendingCall<>(now + timeoutMicros, rpc.getResponseMarshaller(), onReply));
             Objects.requireNonNull(peer, "peer");
             ByteString encoded = encode(rpc.getRequestMarshaller(), request);
             addEffect(new NodeEffect.Call(

@@ -40,12 +40,19 @@ public final class Dimensions {
     /** For a value, the values that never occur together with it. */
     private final ImmutableSetMultimap<Value, Value> excluded;
 
+    /** The dimensions in which each value excludes another one. All others always have a value that fits. */
+    private final List<Dimension<?>> constrained;
+
     private final int cycle;
     private final Supplier<List<Map<String, Object>>> prescriptions = Suppliers.memoize(this::coverAllPairs);
 
     private Dimensions(List<Dimension<?>> dimensions, ImmutableSetMultimap<Value, Value> excluded, int cycle) {
         this.dimensions = List.copyOf(dimensions);
         this.excluded = excluded;
+        this.constrained = dimensions.stream()
+                .filter(each ->
+                        each.values().stream().allMatch(value -> excluded.containsKey(new Value(each.name(), value))))
+                .toList();
         this.cycle = cycle;
     }
 
@@ -98,7 +105,8 @@ public final class Dimensions {
         // an odd factor permutes the positions, so that a part of the cycle has its share of the prescriptions
         int position = (int) ((seed * 37) & (cycle - 1));
         Map<String, Object> given = position < prescribed.size() ? prescribed.get(position) : Map.of();
-        return new Situation(complete(given, SimRandom.of(seed, RANDOM_STREAM)).orElseThrow());
+        return new Situation(
+                complete(dimensions, given, SimRandom.of(seed, RANDOM_STREAM)).orElseThrow());
     }
 
     /** The possible pairs of values that occur in none of {@code situations}, in words. */
@@ -137,9 +145,10 @@ public final class Dimensions {
             int fewestNew = 3;
             for (int i = 0; i < rows.size() && fewestNew > 0; i++) {
                 Map<String, Object> row = rows.get(i);
-                int added = (int) pair.stream()
-                        .filter(each -> !row.containsKey(each.dimension()))
-                        .count();
+                int added = 0;
+                for (Value value : pair) {
+                    added += row.containsKey(value.dimension()) ? 0 : 1;
+                }
                 if (added < fewestNew && extend(row, pair).isPresent()) {
                     best = i;
                     fewestNew = added;
@@ -165,8 +174,7 @@ public final class Dimensions {
             }
             extended = plus(extended, value);
         }
-        boolean isPossible =
-                excluded.isEmpty() || complete(extended, SimRandom.of(0)).isPresent();
+        boolean isPossible = complete(constrained, extended, SimRandom.of(0)).isPresent();
         return isPossible ? Optional.of(extended) : Optional.empty();
     }
 
@@ -188,25 +196,29 @@ public final class Dimensions {
         return extended;
     }
 
-    /** Draws the values that {@code row} lacks; empty if there are none that fit. */
-    private Optional<Map<String, Object>> complete(Map<String, Object> row, SimRandom random) {
-        Dimension<?> next = null;
-        for (Dimension<?> open : dimensions) {
-            if (!row.containsKey(open.name())) {
-                if (open.values().stream().noneMatch(value -> fits(row, new Value(open.name(), value)))) {
-                    return Optional.empty();
-                }
-                next = next == null ? open : next;
+    /** Draws the values of {@code wanted} that {@code row} lacks; empty if there are none that fit. */
+    private Optional<Map<String, Object>> complete(
+            List<Dimension<?>> wanted, Map<String, Object> row, SimRandom random) {
+        for (Dimension<?> open : constrained) {
+            if (!row.containsKey(open.name())
+                    && open.values().stream().noneMatch(value -> fits(row, new Value(open.name(), value)))) {
+                return Optional.empty();
             }
         }
-        if (next == null) {
+        int position = 0;
+        while (position < wanted.size() && row.containsKey(wanted.get(position).name())) {
+            position++;
+        }
+        if (position == wanted.size()) {
             return Optional.of(row);
         }
+        Dimension<?> next = wanted.get(position);
         List<Object> untried = new ArrayList<>(next.values());
         while (!untried.isEmpty()) {
             Value value = new Value(next.name(), untried.get(random.nextInt(untried.size())));
-            Optional<Map<String, Object>> whole =
-                    fits(row, value) ? complete(plus(row, value), random) : Optional.empty();
+            Optional<Map<String, Object>> whole = fits(row, value)
+                    ? complete(wanted.subList(position + 1, wanted.size()), plus(row, value), random)
+                    : Optional.empty();
             if (whole.isPresent()) {
                 return whole;
             }

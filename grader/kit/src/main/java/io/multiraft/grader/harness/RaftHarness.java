@@ -23,9 +23,11 @@ import io.multiraft.storage.MemoryStorage.Image;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.StorageView;
 import io.multiraft.storage.WriteBatch;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A node with the Raft implementation under test and a small state machine. The state machine consists of a hash over
@@ -46,6 +48,10 @@ public final class RaftHarness implements Node {
 
     /** Report with the number of open snapshots, whenever it changes. */
     public static final String OPEN_SNAPSHOTS = "open-snapshots";
+
+    private static final List<ByteString> SLOT_KEYS = IntStream.range(0, StateHash.SLOTS)
+            .mapToObj(slot -> Keys.ofText("slot" + slot))
+            .toList();
 
     private final RaftFactory factory;
     private final RaftConfig config;
@@ -146,7 +152,7 @@ public final class RaftHarness implements Node {
     }
 
     private static ByteString slotKey(int slot) {
-        return Keys.ofText("slot" + slot);
+        return SLOT_KEYS.get(slot);
     }
 
     /** Address of a member of the group: {@code n1}, {@code n2}, … */

@@ -24,10 +24,16 @@ public record StateHash(long commands, long slots) {
     /** Returns the hash that follows {@code previousHash} when {@code command} is applied at {@code index}. */
     public static long next(long previousHash, long index, ByteString command) {
         long hash = SimRandom.mix(previousHash, index);
-        int size = command.size();
-        long word = size;
-        for (int i = 0; i < size; i++) {
-            word = word * 31 + command.byteAt(i);
+        byte[] bytes = command.toByteArray();
+        long word = bytes.length;
+        int i = 0;
+        // four bytes at a time give the same result, but do not wait for each other
+        for (; i < bytes.length - 3; i += 4) {
+            int four = bytes[i] * (31 * 31 * 31) + bytes[i + 1] * (31 * 31) + bytes[i + 2] * 31 + bytes[i + 3];
+            word = word * (31 * 31 * 31 * 31) + four;
+        }
+        for (; i < bytes.length; i++) {
+            word = word * 31 + bytes[i];
         }
         return SimRandom.mix(hash, word);
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
-import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,11 +131,11 @@ public final class RaftDimensions {
 
     /** A command that begins with {@code name} and has at least {@code bytes} bytes. */
     public static ByteString command(String name, int bytes, boolean isBinary) {
-        byte[] command = Strings.padEnd(name, bytes, ' ').getBytes(StandardCharsets.UTF_8);
+        byte[] command = (name + " ".repeat(Math.max(0, bytes - name.length()))).getBytes(StandardCharsets.UTF_8);
         if (isBinary && bytes >= name.length() + 2) {
             command[bytes - 2] = (byte) 0xFF;
             command[bytes - 1] = 0;
         }
-        return ByteString.copyFrom(command);
+        return UnsafeByteOperations.unsafeWrap(command);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.primitives.Longs;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -8,6 +9,7 @@ import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -173,7 +175,11 @@ final class RaftSpecification {
      * @param matchIndices matchIndex of each follower
      */
     static long storedEverywhere(ServerState leader, Collection<Long> matchIndices) {
-        return matchIndices.stream().reduce(leader.log().lastIndex(), Math::min);
+        long lowest = leader.log().lastIndex();
+        for (long match : matchIndices) {
+            lowest = Math.min(lowest, match);
+        }
+        return lowest;
     }
 
     /**
@@ -182,12 +188,13 @@ final class RaftSpecification {
      * @param matchIndices matchIndex of each follower
      */
     static long committable(ServerState leader, Collection<Long> matchIndices) {
-        int majority = majority(matchIndices.size() + 1);
-        for (long index = leader.log().lastIndex(); index > leader.commitIndex(); index--) {
-            long n = index;
-            if (leader.log().term(n) == leader.term()
-                    && 1 + matchIndices.stream().filter(match -> match >= n).count() >= majority) {
-                return n;
+        long[] ascending = Longs.toArray(matchIndices);
+        Arrays.sort(ascending);
+        int followers = majority(ascending.length + 1) - 1;
+        long replicated = followers == 0 ? Long.MAX_VALUE : ascending[ascending.length - followers];
+        for (long index = Math.min(replicated, leader.log().lastIndex()); index > leader.commitIndex(); index--) {
+            if (leader.log().term(index) == leader.term()) {
+                return index;
             }
         }
         return leader.commitIndex();

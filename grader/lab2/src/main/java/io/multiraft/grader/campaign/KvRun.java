@@ -18,6 +18,7 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
+import io.multiraft.node.port.NodeRuntime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +84,10 @@ public final class KvRun extends StoreRun {
 
     @Override
     void bootServers() {
+        NodeRuntime.NodeFactory factory =
+                KvHarness.serverFactory(implementations, group.servers(), serviceOptions(), KvLimits.DEFAULT);
         for (Address server : group.servers()) {
-            simulation.addNode(
-                    server,
-                    KvHarness.serverFactory(implementations, group.servers(), serviceOptions(), KvLimits.DEFAULT));
+            simulation.addNode(server, factory);
         }
     }
 

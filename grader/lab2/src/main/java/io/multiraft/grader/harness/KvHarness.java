@@ -16,8 +16,12 @@ import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.service.Application;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Creates servers of the key-value store from the implementations under test. They report each applied entry. */
 public final class KvHarness {
@@ -33,6 +37,10 @@ public final class KvHarness {
 
     private static final List<String> SCENARIO_KEYS = List.of("k", "x", "gone", "kept");
 
+    private static final List<KvCommand> GETS = Stream.concat(KEYS.stream(), SCENARIO_KEYS.stream())
+            .map(key -> KvCommands.command(Operation.GET, key, ""))
+            .toList();
+
     /** Number of entries between two {@link #STATE} reports. */
     private static final long REPORT_INTERVAL = 4;
 
@@ -44,9 +52,10 @@ public final class KvHarness {
     /** Returns a factory for servers. */
     public static NodeRuntime.NodeFactory serverFactory(
             Implementations implementations, List<Address> members, ServiceOptions options, KvLimits limits) {
+        ReplyHashes hashes = new ReplyHashes();
         return report -> {
             Application<KvCommand> store = implementations.kvStore().create(limits);
-            StateProbe probe = new StateProbe(store, report);
+            StateProbe probe = new StateProbe(store, report, hashes);
             InstrumentedRaftFactory raft = new InstrumentedRaftFactory(
                     implementations.raft(), KvServiceGrpc.SERVICE_NAME, report, probe::afterChange);
             ReplicatedService service = implementations.service().create(raft, members, store, options);
@@ -62,9 +71,11 @@ public final class KvHarness {
     private static final class StateProbe {
         private final Application<KvCommand> store;
         private final Consumer<NodeEffect> report;
+        private final ReplyHashes hashes;
         private ReplicatedService service;
 
-        StateProbe(Application<KvCommand> store, Consumer<NodeEffect> report) {
+        StateProbe(Application<KvCommand> store, Consumer<NodeEffect> report, ReplyHashes hashes) {
+            this.hashes = hashes;
             this.store = store;
             this.report = report;
         }
@@ -73,18 +84,38 @@ public final class KvHarness {
             if (index % REPORT_INTERVAL != 0) {
                 return;
             }
-            long hash = 0;
-            for (List<String> keys : List.of(KEYS, SCENARIO_KEYS)) {
-                for (String key : keys) {
-                    hash = SimRandom.mix(hash, get(key).toStringUtf8());
+            List<ByteString> replies = new ArrayList<>(GETS.size());
+            for (KvCommand get : GETS) {
+                replies.add(
+                        store.execute(get, new ReadOnlyState(service.state())).reply());
+            }
+            report.accept(new NodeEffect.Report(STATE, hashes.of(replies), index));
+        }
+    }
+
+    /** Hashes the replies to {@link #GETS}. Servers pass through the same states, so it keeps the latest results. */
+    private static final class ReplyHashes {
+        private static final int KEPT = 4;
+
+        private record Known(List<ByteString> replies, long hash) {}
+
+        private final Deque<Known> latest = new ArrayDeque<>();
+
+        long of(List<ByteString> replies) {
+            for (Known known : latest) {
+                if (known.replies().equals(replies)) {
+                    return known.hash();
                 }
             }
-            report.accept(new NodeEffect.Report(STATE, hash, index));
-        }
-
-        private ByteString get(String key) {
-            KvCommand command = KvCommands.command(Operation.GET, key, "");
-            return store.execute(command, new ReadOnlyState(service.state())).reply();
+            long hash = 0;
+            for (ByteString reply : replies) {
+                hash = SimRandom.mix(hash, reply.toStringUtf8());
+            }
+            if (latest.size() == KEPT) {
+                latest.removeLast();
+            }
+            latest.addFirst(new Known(replies, hash));
+            return hash;
         }
     }
 }

@@ -118,7 +118,12 @@ final class ClientJudge implements Observer {
 
     /** The command that the client works on: the first one without a result. */
     Optional<ClientCommand> pendingCommand() {
-        return commands.stream().filter(command -> command.result().isEmpty()).findFirst();
+        for (ClientCommand command : commands) {
+            if (command.result().isEmpty()) {
+                return Optional.of(command);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The client crashes. Its commands get no result, and it knows nothing about the servers any more. */
@@ -132,8 +137,9 @@ final class ClientJudge implements Observer {
     }
 
     private static long highestSequence(Stream<ClientCommand> commands) {
-        return commands.flatMap(command -> command.attempts().stream())
-                .mapToLong(Attempt::sequence)
+        // checkNumbers ensures that all attempts of a command have the same number
+        return commands.filter(command -> !command.attempts().isEmpty())
+                .mapToLong(command -> command.attempts().get(0).sequence())
                 .max()
                 .orElse(0);
     }

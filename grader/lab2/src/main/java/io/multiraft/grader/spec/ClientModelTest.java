@@ -182,7 +182,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private Text commandNameOf(Message request) {
         return Lists.reverse(commands).stream()
-                .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
+                .filter(command ->
+                        Lists.reverse(command.attempts()).stream().anyMatch(attempt -> attempt.request() == request))
                 .findFirst()
                 .map(ClientCommand::name)
                 .orElse(Text.of("kv-spec.a-request"));

@@ -30,7 +30,9 @@ public final class CallbackFailure {
 
     /** Must be called before each event. */
     static void reset() {
-        PENDING.set(null);
+        if (PENDING.get() != null) {
+            PENDING.set(null);
+        }
     }
 
     /** Throws the exception of a callback that has failed since {@link #reset}, if there is one. */

@@ -79,9 +79,15 @@ public final class FaultInjector {
      * waiting for it.
      */
     public void announce(String event, Address triggeringNode) {
-        if (pendingTriggers.isEmpty()) {
-            return;
+        for (PendingTrigger trigger : pendingTriggers) {
+            if (trigger.when.event().equals(event)) {
+                fireTriggers(event, triggeringNode);
+                return;
+            }
         }
+    }
+
+    private void fireTriggers(String event, Address triggeringNode) {
         for (PendingTrigger trigger : List.copyOf(pendingTriggers)) {
             if (trigger.when.event().equals(event) && trigger.remainingSkips-- == 0) {
                 pendingTriggers.remove(trigger);

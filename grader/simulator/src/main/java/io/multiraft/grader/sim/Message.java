@@ -7,12 +7,17 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A request or a reply that one node sends to another. */
 public final class Message {
 
     /** Number of bytes that are added to each payload when the size of a message is counted. */
     public static final int ENVELOPE_BYTES = 32;
+
+    /** Observers compare the name of each message with constants, which is fastest if it is the same string. */
+    private static final Map<String, String> METHOD_NAMES = new ConcurrentHashMap<>();
 
     private final long id;
     private final Address from;
@@ -28,6 +33,9 @@ public final class Message {
     private final long deadlineMicros;
     private long sentEvent;
     private MessageLite parsed;
+
+    /** The link on which the message travels; null until it is sent. */
+    SimNetwork.LinkState link;
 
     /** A request. */
     Message(
@@ -45,7 +53,7 @@ public final class Message {
         this.from = from;
         this.to = to;
         this.method = method;
-        this.methodName = method.substring(method.lastIndexOf('/') + 1);
+        this.methodName = nameOf(method);
         this.payload = payload;
         this.callId = callId;
         this.senderIncarnation = incarnation;
@@ -69,6 +77,14 @@ public final class Message {
         this.sentMicros = now;
         this.sentBeforeFsync = false;
         this.deadlineMicros = request.deadlineMicros;
+    }
+
+    private static String nameOf(String method) {
+        String known = METHOD_NAMES.get(method);
+        return known != null
+                ? known
+                : METHOD_NAMES.computeIfAbsent(
+                        method, key -> key.substring(key.lastIndexOf('/') + 1).intern());
     }
 
     /** Number of the message in its run. All copies of a duplicated message have the same number. */

@@ -34,7 +34,9 @@ public final class RunningCommand {
 
     /** Must be called before each event. */
     static void reset() {
-        FAILED.set(null);
+        if (FAILED.get() != null) {
+            FAILED.set(null);
+        }
     }
 
     /** What the node was doing at the innermost place that an exception has left in this event. */

@@ -24,6 +24,9 @@ final class SimNetwork {
         long sentCount;
         int cutCount;
 
+        /** The other direction; null until a reply has used it. */
+        LinkState reverse;
+
         LinkState(long seed) {
             this.seed = seed;
         }
@@ -129,8 +132,19 @@ final class SimNetwork {
         current = new NetworkModel(base.delayMinMicros(), Math.min(base.delayMaxMicros(), 5_000), 0, 0, 0, 0);
     }
 
+    private LinkState linkOf(Message message) {
+        LinkState forward = message.isReply() ? message.request().link : null;
+        if (forward == null) {
+            return link(message.from(), message.to());
+        } else if (forward.reverse == null) {
+            forward.reverse = link(message.from(), message.to());
+        }
+        return forward.reverse;
+    }
+
     void send(Message message) {
-        LinkState link = link(message.from(), message.to());
+        LinkState link = linkOf(message);
+        message.link = link;
         if (link.isCut()) {
             return;
         }

@@ -167,7 +167,8 @@ public final class SimNode {
 
     /** The timer with this name; it is created if it does not exist. */
     TimerState timer(String name) {
-        return timers.computeIfAbsent(name, key -> new TimerState());
+        TimerState known = timers.get(name);
+        return known != null ? known : timers.computeIfAbsent(name, key -> new TimerState());
     }
 
     /** Whether the node can handle an event now: it is running, and its disk is not syncing. */

@@ -9,17 +9,14 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.storage.Durability;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -61,7 +58,7 @@ public final class Simulation {
      * Faults that were triggered while a node's effects are being shown to observers. They begin when the observers
      * have seen everything that the node has applied and reported. Null at all other times.
      */
-    private Deque<Runnable> deferredFaults;
+    private List<Runnable> deferredFaults;
 
     private final PriorityQueue<SimEvent> queue = new PriorityQueue<>();
     /** The queue, until a {@link ManualControl} takes over. */
@@ -427,8 +424,8 @@ public final class Simulation {
     }
 
     private void finishBatch(SimNode node, Batch batch) {
-        if (!batch.callsBeforeFsync.isEmpty()) {
-            batch.callsBeforeFsync.forEach(call -> sendCall(node, call));
+        for (NodeEffect.Call call : batch.callsBeforeFsync) {
+            sendCall(node, call);
         }
         if (!node.isUp()) {
             return; // an observer crashed the node while these calls were being sent
@@ -463,11 +460,11 @@ public final class Simulation {
      */
     private void release(SimNode node, List<NodeEffect> effects) {
         int incarnation = node.incarnation();
-        Queue<NodeEffect> remaining = new ArrayDeque<>(effects);
-        Deque<Runnable> outerFaults = deferredFaults;
-        deferredFaults = new ArrayDeque<>();
-        while (!remaining.isEmpty() && isAlive(node, incarnation)) {
-            NodeEffect effect = remaining.remove();
+        List<Runnable> outerFaults = deferredFaults;
+        deferredFaults = new ArrayList<>();
+        boolean areAllObserved = false;
+        for (int i = 0; i < effects.size() && isAlive(node, incarnation); i++) {
+            NodeEffect effect = effects.get(i);
             if (effect instanceof NodeEffect.Call call) {
                 sendCall(node, call);
             } else if (effect instanceof NodeEffect.Reply reply) {
@@ -475,15 +472,12 @@ public final class Simulation {
                 send(node, new Message(++lastMessageId, request, incarnation, reply.payload(), now));
             } else if (effect instanceof NodeEffect.TaskResult result) {
                 node.pendingTasks.remove(result.taskId()).accept(result.result());
-            } else {
+            } else if (!areAllObserved) {
                 observe(node, effect);
             }
             if (!deferredFaults.isEmpty()) {
-                remaining.stream().filter(Simulation::isObservation).forEach(observation -> observe(node, observation));
-                remaining.removeIf(Simulation::isObservation);
-                for (Runnable fault = deferredFaults.poll(); fault != null; fault = deferredFaults.poll()) {
-                    fault.run();
-                }
+                beginDeferredFaults(node, areAllObserved ? List.of() : effects.subList(i + 1, effects.size()));
+                areAllObserved = true;
             }
         }
         deferredFaults = outerFaults;
@@ -491,6 +485,13 @@ public final class Simulation {
             for (Observer observer : observers) {
                 observer.afterDurabilityBarrier(node);
             }
+        }
+    }
+
+    private void beginDeferredFaults(SimNode node, List<NodeEffect> unobserved) {
+        unobserved.stream().filter(Simulation::isObservation).forEach(observation -> observe(node, observation));
+        while (!deferredFaults.isEmpty()) {
+            deferredFaults.remove(0).run();
         }
     }
 
@@ -641,8 +642,8 @@ public final class Simulation {
         if (!node.isUp()) {
             return;
         }
-        Deque<Runnable> outerFaults = deferredFaults;
-        deferredFaults = new ArrayDeque<>();
+        List<Runnable> outerFaults = deferredFaults;
+        deferredFaults = new ArrayList<>();
         node.durableButUnobserved(survivingWritesPermille).stream()
                 .filter(Simulation::isObservation)
                 .forEach(effect -> observe(node, effect));
@@ -651,7 +652,7 @@ public final class Simulation {
         hash.add(node.number);
         node.powerOff(survivingWritesPermille);
         observers.forEach(observer -> observer.onCrash(node));
-        Deque<Runnable> triggeredFaults = deferredFaults;
+        List<Runnable> triggeredFaults = deferredFaults;
         deferredFaults = outerFaults;
         triggeredFaults.forEach(this::beginOrDefer);
     }

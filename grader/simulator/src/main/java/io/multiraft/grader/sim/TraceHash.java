@@ -9,6 +9,7 @@ final class TraceHash {
     private static final long PRIME = 0x9FB21C651E98DF25L;
 
     private long value = 0x2545F4914F6CDD1DL;
+    private ByteBuffer buffer = ByteBuffer.allocate(256);
 
     void add(long number) {
         value = (Long.rotateLeft(value, 23) ^ number) * PRIME;
@@ -16,14 +17,19 @@ final class TraceHash {
     }
 
     void add(ByteString bytes) {
-        add(bytes.size());
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        while (buffer.remaining() >= Long.BYTES) {
-            add(buffer.getLong());
+        int size = bytes.size();
+        add(size);
+        if (buffer.capacity() < size) {
+            buffer = ByteBuffer.allocate(Math.max(size, 2 * buffer.capacity()));
+        }
+        bytes.copyTo(buffer.array(), 0);
+        int i = 0;
+        for (; i <= size - Long.BYTES; i += Long.BYTES) {
+            add(buffer.getLong(i));
         }
         long rest = 0;
-        while (buffer.hasRemaining()) {
-            rest = (rest << 8) | (buffer.get() & 0xff);
+        for (; i < size; i++) {
+            rest = (rest << 8) | (buffer.get(i) & 0xff);
         }
         add(rest);
     }

@@ -35,7 +35,9 @@ public final class Text {
 
     private Text(String key, Object[] values) {
         Object[] copy = new Object[values.length];
-        Arrays.setAll(copy, i -> snapshotOf(values[i]));
+        for (int i = 0; i < copy.length; i++) {
+            copy[i] = snapshotOf(values[i]);
+        }
         this.key = key;
         this.values = List.of(copy);
     }

@@ -56,7 +56,7 @@ final class CommitOracle extends RaftOracle {
     private final Map<Long, Map<Address, Long>> matchIndices = new HashMap<>();
 
     private final Map<Address, Long> lastLedTerm = new HashMap<>();
-    private final Map<Address, Follower> followers = new HashMap<>();
+    private final PerServer<Follower> followers = new PerServer<>(Follower::new);
     private final Map<Address, Long> lastAppliedInEvent = new HashMap<>();
     private final Map<Candidacy, RequestVoteRequest> candidacies = new HashMap<>();
 
@@ -109,7 +109,8 @@ final class CommitOracle extends RaftOracle {
     void onSent(Message message, AppendEntriesRequest request) {
         checkNewLeader(message.from(), request.getTerm());
         long index = request.getPrevLogIndex();
-        for (LogEntry entry : request.getEntriesList()) {
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            LogEntry entry = request.getEntries(i);
             checkCommittedEntry(message, request.getTerm(), ++index, entry.getTerm());
         }
         if (request.getLeaderCommit() > committedIndex()) {
@@ -123,10 +124,11 @@ final class CommitOracle extends RaftOracle {
     }
 
     private void checkNewLeader(Address leader, long term) {
-        Long before = lastLedTerm.put(leader, term);
+        Long before = lastLedTerm.get(leader);
         if (before != null && before == term) {
             return;
         }
+        lastLedTerm.put(leader, term);
         RequestVoteRequest candidacy = candidacies.get(new Candidacy(leader, term));
         if (candidacy == null) {
             return;
@@ -317,14 +319,14 @@ final class CommitOracle extends RaftOracle {
     @Override
     void afterDurabilityBarrier(SimNode node) {
         // the last applied index is the server's new commitIndex; checking it covers the others
-        Long last = lastAppliedInEvent.remove(node.address());
+        Long last = lastAppliedInEvent.isEmpty() ? null : lastAppliedInEvent.remove(node.address());
         if (last != null && last > follower(node.address()).commitIndex) {
             checkApplied(node.address(), last);
         }
     }
 
     private Follower follower(Address node) {
-        return followers.computeIfAbsent(node, key -> new Follower());
+        return followers.of(node);
     }
 
     private void checkApplied(Address node, long index) {

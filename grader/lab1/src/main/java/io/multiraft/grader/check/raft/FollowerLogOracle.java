@@ -13,12 +13,8 @@ import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteRequest;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Checks that a follower accepts entries only after an entry that matches the leader's log. If a follower does not obey
@@ -29,7 +25,7 @@ import java.util.TreeMap;
 final class FollowerLogOracle extends RaftOracle {
 
     /** For each server: the terms of the entries in its log, by index, as far as its messages reveal them. */
-    private final Map<Address, TreeMap<Long, Long>> logs = new HashMap<>();
+    private final PerServer<KnownTerms> logs = new PerServer<>(KnownTerms::new);
 
     private record ClaimedEntry(Address server, long index, long term) {}
 
@@ -42,34 +38,36 @@ final class FollowerLogOracle extends RaftOracle {
     @Override
     void onCrash(SimNode node) {
         // the server may have stored entries without a reply to the leader
-        logs.remove(node.address());
+        logs.of(node.address()).clear();
     }
 
     @Override
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {
         if (reply.getDone()) {
-            logs.remove(message.from());
+            logs.of(message.from()).clear();
         }
     }
 
     /** The log of a candidate ends with the entry that its request names. */
     @Override
     void onSent(Message message, RequestVoteRequest request) {
-        TreeMap<Long, Long> log = logs.computeIfAbsent(message.from(), key -> new TreeMap<>());
-        Long known = log.get(request.getLastLogIndex());
-        if (known == null || known != request.getLastLogTerm()) {
+        KnownTerms log = logs.of(message.from());
+        if (log.put(request.getLastLogIndex(), request.getLastLogTerm())) {
             claimedEntries.add(new ClaimedEntry(message.from(), request.getLastLogIndex(), request.getLastLogTerm()));
         }
-        log.tailMap(request.getLastLogIndex(), true).clear();
-        log.put(request.getLastLogIndex(), request.getLastLogTerm());
+        log.forgetAfter(request.getLastLogIndex());
     }
 
     /** What a leader sends is in its own log, which may later conflict with that of the next leader. */
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
-        TreeMap<Long, Long> log = logs.computeIfAbsent(message.from(), key -> new TreeMap<>());
+        if (request.getEntriesCount() == 0) {
+            return;
+        }
+        KnownTerms log = logs.of(message.from());
         long index = request.getPrevLogIndex();
-        for (LogEntry entry : request.getEntriesList()) {
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            LogEntry entry = request.getEntries(i);
             log.put(++index, entry.getTerm());
         }
     }
@@ -79,18 +77,19 @@ final class FollowerLogOracle extends RaftOracle {
         if (!reply.getSuccess() || reply.getTerm() != request.getTerm()) {
             return;
         }
-        TreeMap<Long, Long> log = logs.computeIfAbsent(message.from(), key -> new TreeMap<>());
+        KnownTerms log = logs.of(message.from());
         long index = request.getPrevLogIndex();
-        Long term = log.get(index);
+        long term = log.at(index).orElse(request.getPrevLogTerm());
         Violation.require(
-                term == null || term == request.getPrevLogTerm(),
+                term == request.getPrevLogTerm(),
                 Property.LOG_MATCHING,
                 () -> Text.sentences(
                         accepted(message, request), conflict(message.from(), request.getPrevLogIndex(), term)));
         if (index > 0) {
             put(log, index, request.getPrevLogTerm());
         }
-        for (LogEntry entry : request.getEntriesList()) {
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            LogEntry entry = request.getEntries(i);
             put(log, ++index, entry.getTerm());
         }
     }
@@ -105,10 +104,9 @@ final class FollowerLogOracle extends RaftOracle {
      * Records an entry. If it was not known, forgets all later entries: the server may have deleted a conflicting entry
      * at this index and all that follow it.
      */
-    private static void put(NavigableMap<Long, Long> log, long index, long term) {
-        Long known = log.put(index, term);
-        if (known == null || known != term) {
-            log.tailMap(index, false).clear();
+    private static void put(KnownTerms log, long index, long term) {
+        if (log.put(index, term)) {
+            log.forgetAfter(index);
         }
     }
 }

@@ -12,11 +12,9 @@ import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -40,9 +38,9 @@ final class LogMatchingOracle extends RaftOracle {
     private final Map<Position, KnownEntry> entries = new HashMap<>();
 
     /** For each leader's term: the terms of the entries in the leader's log, by index, as far as they were sent. */
-    private final Map<Long, Map<Long, Long>> leaderLogs = new HashMap<>();
+    private final Map<Long, KnownTerms> leaderLogs = new HashMap<>();
 
-    private final Set<Long> sentIndices = new HashSet<>();
+    private final KnownTerms sentEntries = new KnownTerms();
 
     private final ObservedGroup group;
 
@@ -52,23 +50,26 @@ final class LogMatchingOracle extends RaftOracle {
 
     /** Whether any server has sent an entry with this index. */
     boolean wasSent(long index) {
-        return sentIndices.contains(index);
+        return sentEntries.at(index).isPresent();
     }
 
     /** The term of the entry at {@code index} in the log of the leader of {@code leaderTerm}, if it is known. */
     OptionalLong entryTermInLogOf(long leaderTerm, long index) {
-        Long found = leaderLogs.getOrDefault(leaderTerm, Map.of()).get(index);
-        return found == null ? OptionalLong.empty() : OptionalLong.of(found);
+        return logOf(leaderTerm).at(index);
     }
 
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
-        Map<Long, Long> leaderLog = logOf(request.getTerm());
+        if (request.getEntriesCount() == 0) {
+            return;
+        }
+        KnownTerms leaderLog = logOf(request.getTerm());
         long index = request.getPrevLogIndex();
         long prevTerm = UNKNOWN;
-        for (LogEntry entry : request.getEntriesList()) {
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            LogEntry entry = request.getEntries(i);
             index++;
-            sentIndices.add(index);
+            sentEntries.put(index, entry.getTerm());
             checkTermOrder(message.from(), request.getTerm(), index, prevTerm, entry.getTerm());
             recordLeaderEntry(message.from(), leaderLog, request.getTerm(), index, entry.getTerm());
             checkSameEntry(message, index, prevTerm, entry);
@@ -104,8 +105,8 @@ final class LogMatchingOracle extends RaftOracle {
                 () -> Text.of("raft.snapshot-of-unknown-entry", message.from(), last.index(), last.term()));
     }
 
-    private Map<Long, Long> logOf(long leaderTerm) {
-        return leaderLogs.computeIfAbsent(leaderTerm, term -> new HashMap<>());
+    private KnownTerms logOf(long leaderTerm) {
+        return leaderLogs.computeIfAbsent(leaderTerm, term -> new KnownTerms());
     }
 
     private static void checkTermOrder(Address leader, long leaderTerm, long index, long prevTerm, long term) {
@@ -115,13 +116,14 @@ final class LogMatchingOracle extends RaftOracle {
         Violation.require(term >= prevTerm && term <= leaderTerm, Property.LOG_MATCHING, facts);
     }
 
-    private static void recordLeaderEntry(Address leader, Map<Long, Long> log, long leaderTerm, long index, long term) {
+    private static void recordLeaderEntry(Address leader, KnownTerms log, long leaderTerm, long index, long term) {
         if (index == 0) {
             return;
         }
-        Long knownTerm = log.putIfAbsent(index, term);
+        long knownTerm = log.at(index).orElse(term);
+        log.put(index, knownTerm);
         Supplier<Text> facts = () -> Text.of("raft.leader-changes-entry", leader, leaderTerm, knownTerm, term, index);
-        Violation.require(knownTerm == null || knownTerm == term, Property.LOG_MATCHING, facts);
+        Violation.require(knownTerm == term, Property.LOG_MATCHING, facts);
     }
 
     private void checkSameEntry(Message request, long index, long prevTerm, LogEntry entry) {

@@ -130,7 +130,9 @@ final class ObservedGroup extends RaftOracle {
 
     @Override
     void onSentAsLeader(Message message, long term) {
-        leaders.putIfAbsent(term, message.from());
+        if (term != leaderTerm || term == 0) {
+            leaders.putIfAbsent(term, message.from());
+        }
         announcedIndex = term > leaderTerm ? 0 : announcedIndex;
         leaderTerm = Math.max(leaderTerm, term);
         highestTerm = Math.max(highestTerm, term);

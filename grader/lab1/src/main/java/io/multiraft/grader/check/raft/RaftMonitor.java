@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Passes the events of a Raft group to all oracles. The order of the oracles matters: if an event violates several
- * properties, the first violation is reported, so the most specific oracles come first.
+ * properties, the first violation is reported, so the most specific oracles come first. The frequent events go
+ * directly to the oracles that need them: AppendEntries, applied entries and durability barriers.
  *
  * <p>The monitor also tells tests and faults which server is the leader, according to the messages that were sent.
  */
@@ -33,8 +34,17 @@ public final class RaftMonitor implements Observer {
     private final ObservedGroup group;
     private final CommitOracle commits;
     private final ApplyOracle applies;
+    private final LogMatchingOracle logs;
+    private final AcknowledgementOracle acknowledgements;
+    private final VoteOracle votes;
+    private final TermOracle terms;
+    private final SnapshotOracle snapshots;
     private final List<RaftOracle> oracles;
-    private final RaftOracle[] durabilityListeners;
+    private final ElectionOracle elections;
+    private final MessageSizeOracle sizes = new MessageSizeOracle();
+    private final FollowerLogOracle followerLogs = new FollowerLogOracle();
+    private final RaftTriggerEvents triggers;
+    private final boolean checkDurability;
     private final RecoveryOracle recovery;
 
     /**
@@ -46,32 +56,32 @@ public final class RaftMonitor implements Observer {
     public RaftMonitor(Simulation simulation, int members, boolean checkDurability) {
         this.simulation = simulation;
         group = new ObservedGroup(members);
-        LogMatchingOracle logs = new LogMatchingOracle(group);
-        AcknowledgementOracle acknowledgements = new AcknowledgementOracle(logs);
+        logs = new LogMatchingOracle(group);
+        acknowledgements = new AcknowledgementOracle(logs);
         commits = new CommitOracle(simulation, group, logs);
         applies = new ApplyOracle(simulation);
         recovery = new RecoveryOracle(acknowledgements, group);
-        VoteOracle votes = new VoteOracle();
-        TermOracle terms = new TermOracle(group);
-        SnapshotOracle snapshots = new SnapshotOracle(applies);
+        votes = new VoteOracle();
+        terms = new TermOracle(group);
+        snapshots = new SnapshotOracle(applies);
         Predicate<RaftOracle> isEnabled = oracle -> checkDurability || !(oracle instanceof RecoveryOracle);
-        durabilityListeners = Stream.of(votes, terms, recovery, commits, snapshots)
-                .filter(isEnabled)
-                .toArray(RaftOracle[]::new);
+        elections = new ElectionOracle(group);
+        triggers = new RaftTriggerEvents(simulation, group);
+        this.checkDurability = checkDurability;
         oracles = Stream.of(
                         group,
                         votes,
                         terms,
-                        new ElectionOracle(group),
-                        new MessageSizeOracle(),
-                        new FollowerLogOracle(),
+                        elections,
+                        sizes,
+                        followerLogs,
                         logs,
                         acknowledgements,
                         recovery,
                         commits,
                         applies,
                         snapshots,
-                        new RaftTriggerEvents(simulation, group))
+                        triggers)
                 .filter(isEnabled)
                 .toList();
         simulation
@@ -170,15 +180,21 @@ public final class RaftMonitor implements Observer {
 
     @Override
     public void afterDurabilityBarrier(SimNode node) {
-        for (RaftOracle oracle : durabilityListeners) {
-            oracle.afterDurabilityBarrier(node);
+        votes.afterDurabilityBarrier(node);
+        terms.afterDurabilityBarrier(node);
+        if (checkDurability) {
+            recovery.afterDurabilityBarrier(node);
         }
+        commits.afterDurabilityBarrier(node);
+        snapshots.afterDurabilityBarrier(node);
     }
 
     @Override
     public void onEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.Applied applied) {
-            oracles.forEach(oracle -> oracle.onApplied(node, applied.index(), applied.command()));
+            commits.onApplied(node, applied.index(), applied.command());
+            applies.onApplied(node, applied.index(), applied.command());
+            triggers.onApplied(node, applied.index(), applied.command());
         } else if (effect instanceof NodeEffect.Report report) {
             oracles.forEach(oracle -> oracle.onReport(node, report.kind(), report.number(), report.detail()));
         }
@@ -200,10 +216,9 @@ public final class RaftMonitor implements Observer {
             case "AppendEntries" -> {
                 AppendEntriesRequest request = requestMessage.parse(AppendEntriesRequest.parser());
                 if (message.isReply()) {
-                    AppendEntriesReply reply = message.parse(AppendEntriesReply.parser());
-                    oracles.forEach(oracle -> oracle.onSent(message, request, reply));
+                    onSent(message, request, message.parse(AppendEntriesReply.parser()));
                 } else {
-                    oracles.forEach(oracle -> oracle.onSent(message, request));
+                    onSent(message, request);
                 }
             }
             case "InstallSnapshot" -> {
@@ -219,6 +234,27 @@ public final class RaftMonitor implements Observer {
                 // not a method of Raft
             }
         }
+    }
+
+    private void onSent(Message message, AppendEntriesRequest request) {
+        group.onSent(message, request);
+        terms.onSent(message, request);
+        elections.onSent(message, request);
+        sizes.onSent(message, request);
+        followerLogs.onSent(message, request);
+        logs.onSent(message, request);
+        recovery.onSent(message, request);
+        commits.onSent(message, request);
+        triggers.onSent(message, request);
+    }
+
+    private void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
+        terms.onSent(message, request, reply);
+        followerLogs.onSent(message, request, reply);
+        logs.onSent(message, request, reply);
+        acknowledgements.onSent(message, request, reply);
+        commits.onSent(message, request, reply);
+        triggers.onSent(message, request, reply);
     }
 
     @Override
@@ -244,7 +280,7 @@ public final class RaftMonitor implements Observer {
             case "AppendEntries" -> {
                 AppendEntriesRequest request = requestMessage.parse(AppendEntriesRequest.parser());
                 AppendEntriesReply reply = message.parse(AppendEntriesReply.parser());
-                oracles.forEach(oracle -> oracle.onDelivered(message, request, reply));
+                commits.onDelivered(message, request, reply);
             }
             case "InstallSnapshot" -> {
                 InstallSnapshotRequest request = requestMessage.parse(InstallSnapshotRequest.parser());

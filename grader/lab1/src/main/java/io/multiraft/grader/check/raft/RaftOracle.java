@@ -15,7 +15,8 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 
 /**
  * Base class of the Raft oracles. The callbacks are those of an {@code Observer}, but with parsed messages. An oracle
- * overrides those that it needs, and throws a {@code Violation} if it finds one.
+ * overrides those that it needs, and throws a {@code Violation} if it finds one. For the frequent callbacks,
+ * {@link RaftMonitor} must name the oracle.
  */
 abstract class RaftOracle {
     record Candidacy(Address candidate, long term) {}

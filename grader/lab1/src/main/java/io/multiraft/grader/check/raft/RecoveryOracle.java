@@ -23,9 +23,7 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.MemoryStorage;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -50,7 +48,15 @@ final class RecoveryOracle extends RaftOracle {
     private final ObservedGroup group;
 
     /** By server: the highest term in which it has been the leader, or a leader has sent it a request. */
-    private final Map<Address, Long> latestLeaderTerms = new HashMap<>();
+    private final PerServer<HighestTerm> latestLeaderTerms = new PerServer<>(HighestTerm::new);
+
+    private static final class HighestTerm {
+        long value;
+
+        void raiseTo(long term) {
+            value = Math.max(value, term);
+        }
+    }
 
     private int nextCheckAtConfirmation;
     private int checkCount;
@@ -66,8 +72,8 @@ final class RecoveryOracle extends RaftOracle {
 
     @Override
     void onSentAsLeader(Message request, long term) {
-        latestLeaderTerms.merge(request.from(), term, Math::max);
-        latestLeaderTerms.merge(request.to(), term, Math::max);
+        latestLeaderTerms.of(request.from()).raiseTo(term);
+        latestLeaderTerms.of(request.to()).raiseTo(term);
     }
 
     @Override
@@ -152,7 +158,7 @@ final class RecoveryOracle extends RaftOracle {
      * entry. The oracle does not see what scripted leaders send.
      */
     private boolean mustStillHave(SimNode node, AcknowledgedLog log) {
-        return !group.hasScriptedMembers() && latestLeaderTerms.getOrDefault(node.address(), 0L) <= log.term();
+        return !group.hasScriptedMembers() && latestLeaderTerms.of(node.address()).value <= log.term();
     }
 
     /** Sends a copy of the server an AppendEntries of {@code term} that follows the last acknowledged entry. */

@@ -50,7 +50,7 @@ final class SnapshotOracle extends RaftOracle {
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
-        Long sent = uncheckedSentIndex.remove(node.address());
+        Long sent = uncheckedSentIndex.isEmpty() ? null : uncheckedSentIndex.remove(node.address());
         if (sent == null) {
             return;
         }

@@ -13,26 +13,32 @@ import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Checks the terms of all servers, and that stale requests are rejected. */
 final class TermOracle extends RaftOracle {
     private final ObservedGroup group;
-    private final Map<Address, Long> highestTerm = new HashMap<>();
-    private final Map<Address, Message> lastMessages = new HashMap<>();
+    private final PerServer<Server> servers = new PerServer<>(Server::new);
 
-    /** By sender: the highest term in messages that were sent before the sender's term was on disk. */
-    private final Map<Address, Long> highestTermBeforeFsync = new HashMap<>();
+    private static final class Server {
+        long highestTerm;
 
-    /** By server: the latest term whose leader it has been or has heard from. */
-    private final Map<Address, Long> termsWithLeader = new HashMap<>();
+        /** The highest term in messages that were sent before the server's term was on disk. */
+        long highestTermBeforeFsync;
+
+        /** The latest term whose leader it has been or has heard from. */
+        long termWithLeader = -1;
+
+        /** Null before its first message. */
+        Message lastMessage;
+
+        /** Null if it has followed none since its boot. */
+        FollowedLeader lastFollowed;
+    }
 
     /** The leader of {@code term}, to which a server has replied in this term. */
     private record FollowedLeader(long term, String leader, long event) {}
-
-    private final Map<Address, FollowedLeader> lastFollowed = new HashMap<>();
 
     TermOracle(ObservedGroup group) {
         this.group = group;
@@ -47,7 +53,7 @@ final class TermOracle extends RaftOracle {
     @Override
     void onSentAsLeader(Message message, long term) {
         recordTerm(message, term);
-        termsWithLeader.put(message.from(), term);
+        servers.of(message.from()).termWithLeader = term;
     }
 
     @Override
@@ -61,9 +67,9 @@ final class TermOracle extends RaftOracle {
     void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
         checkReply(message, request.getTerm(), reply.getTerm(), reply.getSuccess());
         if (reply.getTerm() == request.getTerm()) {
-            termsWithLeader.put(message.from(), reply.getTerm());
-            lastFollowed.put(
-                    message.from(), new FollowedLeader(request.getTerm(), request.getLeader(), message.sentEvent()));
+            Server server = servers.of(message.from());
+            server.termWithLeader = reply.getTerm();
+            server.lastFollowed = new FollowedLeader(request.getTerm(), request.getLeader(), message.sentEvent());
         }
     }
 
@@ -71,19 +77,19 @@ final class TermOracle extends RaftOracle {
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {
         checkReply(message, request.getTerm(), reply.getTerm(), reply.getDone());
         if (reply.getTerm() == request.getTerm()) {
-            termsWithLeader.put(message.from(), reply.getTerm());
+            servers.of(message.from()).termWithLeader = reply.getTerm();
         }
     }
 
     /** The only member of a group leads without sending anything. */
     private boolean knowsLeader(Address server, long term) {
-        return termsWithLeader.getOrDefault(server, -1L) == term
+        return servers.of(server).termWithLeader == term
                 || !group.leaderMembers().from(server, term, 0).isEmpty();
     }
 
     /** A server that has replied to the leader of a term can only become a candidate in a higher term. */
     private void checkNewTerm(Message message, long term) {
-        FollowedLeader followed = lastFollowed.get(message.from());
+        FollowedLeader followed = servers.of(message.from()).lastFollowed;
         Supplier<Text> facts =
                 () -> Text.of("raft.candidate-keeps-term", message.from(), term, followed.leader(), followed.event());
         Violation.require(followed == null || followed.term() != term, Property.PROTOCOL, facts);
@@ -101,9 +107,10 @@ final class TermOracle extends RaftOracle {
 
     private void recordTerm(Message message, long term) {
         Address node = message.from();
-        long before = highestTerm.getOrDefault(node, 0L);
+        Server server = servers.of(node);
+        long before = server.highestTerm;
         if (term < before) {
-            Message last = lastMessages.getOrDefault(node, message);
+            Message last = Objects.requireNonNullElse(server.lastMessage, message);
             Text action = message.isReply()
                     ? Text.of("raft.replies-with-term", node, term)
                     : Text.of("raft.sends-in-term", node, message.methodName(), term);
@@ -113,25 +120,24 @@ final class TermOracle extends RaftOracle {
                             ? Text.of("raft.term-decreased", action, before, last.sentEvent())
                             : Text.of("raft.term-lost", action, before, last.sentEvent()));
         }
-        lastMessages.put(node, message);
+        server.lastMessage = message;
         if (message.sentBeforeFsync()) {
-            highestTermBeforeFsync.merge(node, term, Math::max);
+            server.highestTermBeforeFsync = Math.max(server.highestTermBeforeFsync, term);
         } else {
-            highestTerm.put(node, term);
+            server.highestTerm = term;
         }
     }
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
-        Long term = highestTermBeforeFsync.remove(node.address());
-        if (term != null) {
-            highestTerm.merge(node.address(), term, Math::max);
-        }
+        Server server = servers.of(node.address());
+        server.highestTerm = Math.max(server.highestTerm, server.highestTermBeforeFsync);
     }
 
     @Override
     void onCrash(SimNode node) {
-        lastFollowed.remove(node.address());
-        highestTermBeforeFsync.remove(node.address());
+        Server server = servers.of(node.address());
+        server.lastFollowed = null;
+        server.highestTermBeforeFsync = 0;
     }
 }

@@ -39,6 +39,9 @@ final class VoteOracle extends RaftOracle {
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
+        if (sentBeforeFsync.isEmpty()) {
+            return;
+        }
         for (Message request : sentBeforeFsync.removeAll(node.address())) {
             long term = request.parse(RequestVoteRequest.parser()).getTerm();
             recordVote(request, term, request.from().text());
