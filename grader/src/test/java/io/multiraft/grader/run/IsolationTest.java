@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -181,7 +182,8 @@ class IsolationTest {
     }
 
     private static boolean isRepeatable(Implementations submission, IncarnationRecord incarnation) {
-        Object[] factories = {submission.raft(), null, null, null, null, null, null, null};
+        Object[] factories = RepeatedIncarnation.factories(new Implementations(new CompiledLayers(Map.of())));
+        factories[0] = submission.raft();
         return RepeatedIncarnation.repeat(factories, incarnation.input().toByteArray())
                 .equals(incarnation.digest());
     }
