@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -16,29 +15,36 @@ import java.util.Set;
 
 /**
  * Immutable records in the order of their keys: an AVL tree whose changed copies share all unchanged nodes. Simulations
- * compare keys all the time, so a node has its key as an array, and the first eight bytes as a number.
+ * compare keys all the time, so it compares eight bytes at once.
  */
 final class RecordTree extends AbstractMap<ByteString, ByteString> {
     static final RecordTree EMPTY = new RecordTree(null);
 
     private static final class Key {
-        final byte[] bytes;
-        final long prefix;
+        /** Eight bytes each; the last one is filled up with zeros. */
+        final long[] words;
+
+        final int length;
 
         Key(ByteString key) {
-            bytes = key.toByteArray();
-            long first = 0;
-            for (int i = 0; i < Long.BYTES; i++) {
-                first = (first << 8) | (i < bytes.length ? bytes[i] & 0xff : 0);
+            byte[] bytes = key.toByteArray();
+            length = bytes.length;
+            words = new long[length / Long.BYTES + 1];
+            for (int i = 0; i < length; i++) {
+                words[i >> 3] |= (bytes[i] & 0xffL) << (56 - 8 * (i & 7));
             }
-            prefix = first;
         }
 
         int compareWith(Node node) {
-            Key other = node.key;
-            return prefix == other.prefix
-                    ? Arrays.compareUnsigned(bytes, other.bytes)
-                    : Long.compareUnsigned(prefix, other.prefix);
+            long[] others = node.key.words;
+            int last = Math.min(words.length, others.length) - 1;
+            int i = 0;
+            while (words[i] == others[i]) {
+                if (i++ == last) {
+                    return length - node.key.length;
+                }
+            }
+            return Long.compareUnsigned(words[i], others[i]);
         }
     }
 

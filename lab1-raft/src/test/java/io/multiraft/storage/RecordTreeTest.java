@@ -54,7 +54,7 @@ class RecordTreeTest {
 
     /** Keys often have the same first eight bytes, or differ only in the number of zeros at their end. */
     private ByteString key() {
-        byte[] bytes = new byte[random.nextInt(12)];
+        byte[] bytes = new byte[random.nextInt(19)];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) (random.nextInt(4) == 0 ? random.nextInt(3) - 1 : 0);
         }

@@ -17,7 +17,7 @@ public final class Key2BucketID {
      */
     public static int of(ByteString key, int nBuckets) {
         CRC32 checksum = new CRC32();
-        checksum.update(key.asReadOnlyByteBuffer());
+        checksum.update(key.toByteArray());
         return (int) (checksum.getValue() % nBuckets);
     }
 }

@@ -100,7 +100,7 @@ public final class NodeRuntime implements NodePort {
             starting = false;
         }
         List<NodeEffect> eventEffects = effects;
-        effects = new ArrayList<>();
+        effects = new ArrayList<>(8);
         return eventEffects;
     }
 

@@ -182,8 +182,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private Text commandNameOf(Message request) {
         return Lists.reverse(commands).stream()
-                .filter(command ->
-                        Lists.reverse(command.attempts()).stream().anyMatch(attempt -> attempt.request() == request))
+                .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
                 .findFirst()
                 .map(ClientCommand::name)
                 .orElse(Text.of("kv-spec.a-request"));

@@ -179,7 +179,12 @@ final class GroupUnderTest {
     }
 
     Optional<Server> server(Address address) {
-        return servers.stream().filter(server -> server.address.equals(address)).findFirst();
+        for (Server server : servers) {
+            if (server.address.equals(address)) {
+                return Optional.of(server);
+            }
+        }
+        return Optional.empty();
     }
 
     ScriptedLog log() {

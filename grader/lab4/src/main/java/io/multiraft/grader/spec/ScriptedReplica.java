@@ -158,6 +158,9 @@ final class ScriptedReplica<C> implements ReplicatedService {
 
     /** The most pending proposals of one configuration. Only those encoded by {@link GroupCommands} are counted. */
     int pendingProposalsOfOneConfig() {
+        if (pendingConfigs.size() <= 1) {
+            return pendingConfigs.size();
+        }
         return pendingConfigs.values().stream()
                 .mapToInt(version -> Collections.frequency(pendingConfigs.values(), version))
                 .max()

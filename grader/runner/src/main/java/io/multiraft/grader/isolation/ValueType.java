@@ -81,7 +81,7 @@ abstract sealed class ValueType {
 
         @Override
         void write(MessageWriter out, Endpoint side, Object value) {
-            out.writeNumber(((Enum<?>) value).ordinal());
+            out.writeNumber(constants.indexOf(value));
         }
 
         @Override
@@ -134,8 +134,9 @@ abstract sealed class ValueType {
         @Override
         void write(MessageWriter out, Endpoint side, Object value) {
             CallOptions options = (CallOptions) value;
-            out.writeSigned(options.deadline().getSeconds());
-            out.writeSigned(options.deadline().getNano());
+            Duration deadline = options.deadline();
+            out.writeSigned(deadline.getSeconds());
+            out.writeSigned(deadline.getNano());
             out.writeNumber(options.beforeFsync() ? 1 : 0);
         }
 

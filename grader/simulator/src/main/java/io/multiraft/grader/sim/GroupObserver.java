@@ -18,6 +18,10 @@ public final class GroupObserver implements Observer {
         this.observer = observer;
     }
 
+    Observer observer() {
+        return observer;
+    }
+
     private boolean isInGroup(SimNode node) {
         return group.contains(node.address());
     }

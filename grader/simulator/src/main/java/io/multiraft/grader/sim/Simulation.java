@@ -52,7 +52,7 @@ public final class Simulation {
     private final SimNetwork network;
     private final Map<Address, SimNode> nodes = new LinkedHashMap<>();
     private final Map<Address, ScriptedPeer> scriptedPeers = new LinkedHashMap<>();
-    private final List<Observer> observers = new ArrayList<>();
+    private final Observers observers = new Observers();
 
     /**
      * Faults that were triggered while a node's effects are being shown to observers. They begin when the observers
@@ -319,7 +319,7 @@ public final class Simulation {
 
     /** What a node did while it handled one or more events, without a disk sync between them. */
     private static final class Batch {
-        final List<NodeEffect> heldEffects = new ArrayList<>();
+        final List<NodeEffect> heldEffects = new ArrayList<>(4);
         final List<NodeEffect.Call> callsBeforeFsync = new ArrayList<>();
         boolean hasDurableWrites;
         boolean hasRelaxedWrites;
@@ -338,7 +338,7 @@ public final class Simulation {
         hash.add(node.number);
         if (entry.message() != null) {
             hash.add(entry.message().id());
-            for (Observer observer : observers) {
+            for (Observer observer : observers.onDeliver) {
                 observer.onDeliver(entry.message());
             }
         } else {
@@ -482,7 +482,7 @@ public final class Simulation {
         }
         deferredFaults = outerFaults;
         if (isAlive(node, incarnation)) {
-            for (Observer observer : observers) {
+            for (Observer observer : observers.afterDurabilityBarrier) {
                 observer.afterDurabilityBarrier(node);
             }
         }
@@ -532,7 +532,7 @@ public final class Simulation {
                 record(node.address(), report.kind(), Long.toString(report.number()));
             }
         }
-        for (Observer observer : observers) {
+        for (Observer observer : observers.onEffect) {
             observer.onEffect(node, effect);
         }
     }
@@ -582,7 +582,7 @@ public final class Simulation {
         node.recordSent(message, message.isReply() && isScripted(message.to()));
         sentBytes += message.payload().size();
         recordSend(message);
-        for (Observer observer : observers) {
+        for (Observer observer : observers.onSend) {
             observer.onSend(message);
         }
         transmit(message);
@@ -629,7 +629,7 @@ public final class Simulation {
         record(node.address(), "boots", Text.of("sim.incarnation", node.incarnation()));
         hash.add("boot");
         hash.add(node.number);
-        observers.forEach(observer -> observer.onBoot(node));
+        observers.all.forEach(observer -> observer.onBoot(node));
         handleOrQueue(node, new SimNode.MailboxEntry(new NodeEvent.Start(), null));
     }
 
@@ -651,7 +651,7 @@ public final class Simulation {
         hash.add("crash");
         hash.add(node.number);
         node.powerOff(survivingWritesPermille);
-        observers.forEach(observer -> observer.onCrash(node));
+        observers.all.forEach(observer -> observer.onCrash(node));
         List<Runnable> triggeredFaults = deferredFaults;
         deferredFaults = outerFaults;
         triggeredFaults.forEach(this::beginOrDefer);

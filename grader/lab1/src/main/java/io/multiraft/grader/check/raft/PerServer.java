@@ -12,6 +12,7 @@ final class PerServer<T> {
     private final Supplier<T> initial;
     private final List<T> values = new ArrayList<>();
     private Address[] servers = {};
+    private int[] hashes = {};
 
     PerServer(Supplier<T> initial) {
         this.initial = initial;
@@ -21,7 +22,7 @@ final class PerServer<T> {
     T of(Address server) {
         int hash = server.hashCode();
         for (int i = 0; i < servers.length; i++) {
-            if (servers[i].hashCode() == hash && servers[i].equals(server)) {
+            if (hashes[i] == hash && servers[i].equals(server)) {
                 return values.get(i);
             }
         }
@@ -32,6 +33,8 @@ final class PerServer<T> {
         T value = initial.get();
         servers = Arrays.copyOf(servers, servers.length + 1);
         servers[values.size()] = server;
+        hashes = Arrays.copyOf(hashes, servers.length);
+        hashes[values.size()] = server.hashCode();
         values.add(value);
         return value;
     }
