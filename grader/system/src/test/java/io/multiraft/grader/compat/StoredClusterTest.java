@@ -100,19 +100,18 @@ class StoredClusterTest {
 
         List<String> expected = Files.readAllLines(data.resolve("expected.tsv"));
         assertThat(expected).hasSize(10);
-        Transaction appends = Transaction.EMPTY;
-        for (String line : expected) {
-            appends = appends.append(line.substring(0, line.indexOf('\t')), "?");
-        }
-        assertThat(transact(appends)).isInstanceOf(TxnResult.Committed.class);
+        String newKey = "written by transactions";
         for (String line : expected) {
             List<String> fields = Splitter.on('\t').splitToList(line);
             String value = fields.get(1).repeat(Integer.parseInt(fields.get(2)));
+            assertThat(transact(Transaction.EMPTY.append(fields.get(0), "?").append(newKey, "?")))
+                    .isInstanceOf(TxnResult.Committed.class);
             execute(Operation.APPEND, fields.get(0), "!");
             assertThat(execute(Operation.GET, fields.get(0), "").equals(value + "?!"))
                     .as(fields.get(0))
                     .isTrue();
         }
+        assertThat(execute(Operation.GET, newKey, "")).hasSameSizeAs(expected);
     }
 
     private TxnResult transact(Transaction transaction) throws IOException {
