@@ -31,7 +31,6 @@ public final class JavaOptions {
             "-XX:Tier4MinInvocationThreshold=2400",
             "-XX:Tier4CompileThreshold=60000",
             "-XX:LoopOptsCount=5",
-            "-XX:MaxTenuringThreshold=1",
             "-XX:MetaspaceSize=128m");
 
     /** What a command demands of the JVM. The script {@code lab} passes the name. */
