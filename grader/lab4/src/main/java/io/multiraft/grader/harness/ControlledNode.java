@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** A simulated node on whose event loop a test runs its own actions, such as the call of a client. */
 public final class ControlledNode {
-    private static final String TASK = "test";
+    private static final String TASK = "call";
 
     private final Simulation simulation;
     private final Address address;

@@ -13,6 +13,7 @@ const MINOR_MARKS = new Set(['ignored', 'compact', 'call', 'result']);
 const IMPORTANT_MARKS = ['refusal', 'bucket', 'config', 'truncate', 'restart', 'candidate', 'leader', 'vote', 'follower', 'snapshot', 'append', 'apply'];
 
 const RAFT_METHODS = new Set(['RequestVote', 'AppendEntries', 'InstallSnapshot']);
+const TRANSACTION_METHODS = new Set(['RUN', 'PREPARE', 'DECIDE', 'FINISH', 'FORGET', 'OTHER']);
 
 const rankOf = ({ kind }) => (IMPORTANT_MARKS.includes(kind) ? IMPORTANT_MARKS.indexOf(kind) : IMPORTANT_MARKS.length);
 
@@ -184,6 +185,17 @@ export class Run {
     return this.operations.find((operation) => operation.from === index || operation.to === index);
   }
 
+  /**
+   * Whether an event takes a transaction further. The retries of one that waits for a lock do not.
+   * @param {number} index
+   * @returns {boolean}
+   */
+  #advancesTransaction(index) {
+    const event = this.events[index];
+    const messages = [this.messages[event.message], ...this.serviceMessagesOf(index)].filter((message) => TRANSACTION_METHODS.has(message?.method));
+    return event.kind !== 'timer' && messages.length > 0 && messages.every((message) => message.text !== 'LOCKED');
+  }
+
   /** Whether an event changed something, so that it is not folded. */
   isEventful(index) {
     const event = this.events[index];
@@ -194,6 +206,7 @@ export class Run {
       (event.kind === 'start' && (this.showsSteps || event.cause !== undefined)) ||
       Run.isCall(this.messages[event.message]) ||
       this.serviceMessagesOf(index).some(Run.isCall) ||
+      this.#advancesTransaction(index) ||
       event.kind === 'call' ||
       event.kind === 'return' ||
       event.prints !== undefined ||

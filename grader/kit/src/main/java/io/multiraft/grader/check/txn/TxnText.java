@@ -7,6 +7,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.rpc.TxnOperation;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,9 +72,15 @@ public final class TxnText {
         if (value.isEmpty()) {
             return Text.of("txn-history.missing");
         }
+        if (value.get().size() >= 10 << 10) { // only tests of limits have such values
+            int rest = value.get().size() % 1024;
+            return Text.verbatim("<" + value.get().size() / 1024 + " KiB" + (rest == 0 ? ">" : " + " + rest + ">"));
+        }
         int[] characters = value.get().toStringUtf8().codePoints().toArray();
         if (!value.get().isValidUtf8() || IntStream.of(characters).anyMatch(Character::isISOControl)) {
-            return Text.of("sim.bytes", value.get().size());
+            return value.get().size() <= 4
+                    ? Text.verbatim("0x" + HexFormat.of().formatHex(value.get().toByteArray()))
+                    : Text.of("sim.bytes", value.get().size());
         }
         int start = Math.max(0, characters.length - MAX_CHARACTERS);
         return Text.verbatim(
