@@ -282,7 +282,7 @@ public final class TxnRun extends ReplicatedRun {
     @Override
     public Map<String, Long> coverage() {
         Map<String, Long> coverage = super.coverage();
-        coverage.put("commits", commits);
+        coverage.put("commits", history.isUndecided() ? 0 : commits); // unchecked ones test nothing
         coverage.put("clientCrashes", crashes);
         coverage.put("chunks", system.chunksReceived());
         return coverage;
