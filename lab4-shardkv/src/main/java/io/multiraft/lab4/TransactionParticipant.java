@@ -8,8 +8,8 @@ import io.multiraft.txn.Bucket;
 import io.multiraft.txn.TxnMessages;
 import io.multiraft.txn.TxnParticipant;
 import io.multiraft.txn.rpc.Lock;
-import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnReply;
+import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
 
 /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.skeleton;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,7 +23,7 @@ final class SourceCleanup {
     /** Cleans up the source file that consists of {@code lines}, and returns its text. */
     static String cleanUp(List<String> lines) {
         List<String> rest = new ArrayList<>();
-        SortedSet<String> imports = new TreeSet<>();
+        SortedSet<String> imports = new TreeSet<>(Comparator.comparing(line -> line.replace(";", "")));
         for (String line : lines) {
             (line.startsWith("import ") ? imports : rest).add(line);
         }
