@@ -111,7 +111,7 @@ class StagesTest {
 
     /** So the tests that grade the reference also cover these stages. */
     @ParameterizedTest
-    @CsvSource({"lab1, 2D", "lab2, 2D", "lab3, 3C", "lab4, 4D"})
+    @CsvSource({"lab1, 2D", "lab2, 2D", "lab3, 3C", "lab4, 4G"})
     void theLastStageHasTheCodeOfTheReference(String lab, String step) {
         assertThat(files(step, lab).values().stream().map(StagesTest::code))
                 .containsExactlyInAnyOrderElementsOf(Skeleton.referenceFiles(HOME, lab).stream()
