@@ -4,11 +4,11 @@ package io.multiraft.solutions.lab1;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Role;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * The role of a server in its current term, with the volatile state that belongs to the role: votes on candidates,
@@ -104,17 +104,11 @@ sealed interface RoleState {
         // endregion
         /** The matchIndex of each voter, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {
-            long[] indices = new long[followers.size() + 1];
-            int voters = 0;
-            if (!nonVoters.contains(self)) {
-                indices[voters++] = lastIndex;
-            }
-            for (Progress follower : followers) {
-                if (!nonVoters.contains(follower.peer())) {
-                    indices[voters++] = follower.matchIndex();
-                }
-            }
-            return Arrays.copyOf(indices, voters);
+            LongStream others = followers.stream()
+                    .filter(follower -> !nonVoters.contains(follower.peer()))
+                    .mapToLong(Progress::matchIndex);
+            LongStream own = nonVoters.contains(self) ? LongStream.empty() : LongStream.of(lastIndex);
+            return LongStream.concat(own, others).toArray();
         }
 
         // region 1G
