@@ -45,7 +45,7 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4E",
             points = 2,
-            runs = 8,
+            runs = 20,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=1", "commits>=5"})
     void transactionsInOneBucketSurviveRandomFaults(TxnTrial trial) {
@@ -55,7 +55,7 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4F",
             points = 2,
-            runs = 16,
+            runs = 20,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=1", "commits>=2"})
     void transactionsOverBucketsSurviveRandomFaults(TxnTrial trial) {
@@ -65,7 +65,7 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4G",
             points = 3,
-            runs = 24,
+            runs = 40,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=1", "commits>=1", "clientCrashes>=0.5"})
     void abandonedTransactionsEndWhileBucketsMoveUnderRandomFaults(TxnTrial trial) {
