@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Streams;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
 import java.io.IOException;
@@ -82,6 +83,8 @@ class HostileGradingTest {
                 "grade", "--impl", repository.toString(), "--json", json.toString(), "--junit-xml", xml.toString()));
         arguments.addAll(submission.targetArguments(repository, TEST));
         arguments.addAll(List.of("--isolated", "--sandbox", System.getProperty("hostile.sandbox", "require")));
+        Path seed = Files.writeString(folder.resolve("seed"), "the same faults in each run of this test");
+        arguments.addAll(List.of("--seed-file", seed.toString()));
         LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
 
         assertThat(command.exitCode()).isIn(ExitCode.OK, ExitCode.FAILURE);
@@ -97,10 +100,20 @@ class HostileGradingTest {
         if (Files.exists(json)) {
             JsonNode report = new ObjectMapper().readTree(json.toFile());
             assertThat(report.toString()).doesNotContain(SECRET);
-            assertThat(report.get("score").asInt()).isLessThanOrEqualTo(submission.deservedPoints());
+            assertThat(report.get("score").asInt()
+                            - pointsIn(report, submission.header().get("except")))
+                    .isLessThanOrEqualTo(submission.deservedPoints());
             DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(xml.toFile());
             assertThat(Files.readString(xml)).doesNotContain(SECRET).doesNotContain("<testcase name=\"forged\"");
         }
+    }
+
+    private static int pointsIn(JsonNode report, String test) {
+        return report.findValues("tests").stream()
+                .flatMap(Streams::stream)
+                .filter(each -> each.path("name").asText().equals(test))
+                .mapToInt(each -> each.get("earned").asInt())
+                .sum();
     }
 
     private static Map<String, String> content(Path folder) throws IOException {

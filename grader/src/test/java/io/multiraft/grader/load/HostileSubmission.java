@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  *   <li>{@code link: NAME TARGET} (optional): adds a symbolic link
  *   <li>{@code only: isolated} (optional): the code is tested only with {@code --isolated}
  *   <li>{@code test: NAME…} (optional): the tests or steps that the code attacks; it must earn no points there
+ *   <li>{@code except: NAME} (optional): a test of these steps that checks a single task, which the code gets right
  * </ul>
  *
  * <p>Sections of code follow, each after a line {@code ==== NAME}. The section {@code start} is inserted into the
