@@ -251,9 +251,9 @@ final class ScriptedShardClients {
         }
     }
 
-    /** The size of this value reveals an old copy of its bucket, however a server encodes the copy. */
-    void writeLargeValue() {
-        int bucket = varyingPick().from(keys.usedBuckets());
+    /** Writes to one of {@code buckets}. The size reveals an old copy of it, however a server encodes the copy. */
+    void writeLargeValue(List<Integer> buckets) {
+        int bucket = varyingPick().from(buckets);
         String value = SimRandom.of(valueCount).nextLetters(GarbageChecker.LARGE_VALUE_BYTES);
         test.record(Text.of("shard-spec.large-value", value.length(), bucket));
         sendAsExaminer(Operation.PUT, keys.inBucket(bucket).get(1), value);

@@ -441,7 +441,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         }
         optionally("use", clients::useAllBuckets);
         if (profile.hasDeletion()) {
-            optionally("large-value", clients::writeLargeValue);
+            optionally("large-value", () -> clients.writeLargeValue(keys.usedBuckets()));
         }
         if (profile == ShardTestProfile.MIGRATION) {
             optionally("rare", this::createRareSituation);

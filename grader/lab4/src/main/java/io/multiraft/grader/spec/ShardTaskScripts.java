@@ -192,6 +192,7 @@ record ShardTaskScripts(
     /** The group receives no bucket, so it need not request any deletion itself. */
     private void deleteCopy() {
         handOverBucket();
+        test.optionally("large-value", () -> clients.writeLargeValue(List.of(OWN_BUCKET + 2)));
         administrator.keepOnly(OTHER_GID);
         handovers.awaitSettled();
         ShardDeletionChecks deletions = new ShardDeletionChecks(test, group, judge, neighbours, true);
