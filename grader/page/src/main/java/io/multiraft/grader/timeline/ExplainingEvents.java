@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /**
  * Finds the key events: those that a {@link Finding} is about. These are the events that it names, and those that involve
  * the servers, terms, log entries, buckets and keys among its arguments. If the finding is that something has not
- * happened ({@link Property#LIVENESS}) and names no bucket, they are the events in which each server last made progress.
+ * happened ({@link Property#LIVENESS}) and names no bucket, or nothing else is found, they are the events in which each
+ * server last made progress.
  */
 final class ExplainingEvents {
     /** For each lane and kind of mark, at most this many events become key events. The latest ones are chosen. */
@@ -143,6 +144,9 @@ final class ExplainingEvents {
         }
         if (finding.property() == Property.HANDOVER) {
             addLastCommandForBucket();
+        }
+        if (found.isEmpty() && finding.property() == Property.LIVENESS) {
+            addLastProgress();
         }
         if (!found.isEmpty()) {
             addRestarts();

@@ -71,6 +71,15 @@ class ExplainingEventsTest {
     }
 
     @Test
+    void aStallOfABucketThatNeverChangedMarksTheLastProgress() {
+        Finding stall = new Finding(Property.LIVENESS, Text.of("page.ui.bucket", 0));
+
+        assertThat(new ExplainingEvents(LANES, EVENTS, List.of(), stall)
+                        .find(Optional.empty(), new ClientOperations(), number -> List.of()))
+                .containsExactly(1, 3);
+    }
+
+    @Test
     void tooManyRequestsMarkThoseOfTheBusiestNode() {
         List<SentMessage> requests = new ArrayList<>();
         for (int event = 0; event < EVENTS.size(); event++) {
