@@ -132,9 +132,7 @@ final class Values {
 
     private static void writeElements(MessageWriter out, Endpoint side, Collection<?> elements) {
         out.writeNumber(elements.size());
-        for (Object element : elements) {
-            write(out, side, element, Object.class);
-        }
+        elements.forEach(element -> write(out, side, element, Object.class));
     }
 
     private static void writeReference(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
