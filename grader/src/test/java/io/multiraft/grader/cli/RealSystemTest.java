@@ -228,7 +228,7 @@ class RealSystemTest {
                         "--id",
                         "1",
                         "--peers",
-                        addresses(servers),
+                        addresses(localAddresses(3)),
                         "--data",
                         data.toString(),
                         "--impl",
@@ -297,7 +297,7 @@ class RealSystemTest {
      */
     private static String errorOf(int exitCode, String... arguments) {
         LabCommand command = LabCommand.run(arguments);
-        assertThat(command.exitCode()).isEqualTo(exitCode);
+        assertThat(command.exitCode()).as(command.err()).isEqualTo(exitCode);
         String text = command.err().strip();
         assertThat(text).startsWith("lab: ").doesNotContain("\n");
         return text;
