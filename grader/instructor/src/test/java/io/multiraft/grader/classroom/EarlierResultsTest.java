@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +32,7 @@ class EarlierResultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"15bfc1c8", "2123a002"})
+    @ValueSource(strings = {"15bfc1c8", "2123a002", "3f004ec4"})
     void tablesAndExportsAreTheSameBeforeAndAfterTheMigration(String release) {
         open(release);
         Map<String, String> untouched = you.files("results");
@@ -77,5 +81,23 @@ class EarlierResultsTest {
         you.run("grade lab3 in");
         // the stand-in finds these points only in the corrected code
         assertThat(you.grades("lab3")).isEqualTo("0,0,55,55,0,0");
+    }
+
+    @Test
+    void theAttemptsOf3f004ec4FollowNewRules() {
+        open("3f004ec4");
+        you.rules("deadlines.lab3 = '2027-03-01 UTC'", "late.max-days = 0", "extensions.lab3.1003 = 30");
+
+        assertThat(you.grades("lab3")).isEqualTo("30,30,100,30,0");
+    }
+
+    @Test
+    void thePuzzleTablesOf3f004ec4KeepTheirMeaning() {
+        open("3f004ec4");
+        Stream.of(Layer.values()).forEach(layer -> you.write(layer.module() + "/pom.xml"));
+
+        assertThat(Stream.of("lab1", "lab3", "all", "1P", "2P", "3P", "4P"))
+                .map(target -> PuzzleGrading.of(you.path(""), List.of(target)).maxPoints())
+                .containsExactly(0L, 1L, 1L, 12L, 10L, 4L, 9L);
     }
 }
