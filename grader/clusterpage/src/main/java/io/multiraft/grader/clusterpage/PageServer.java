@@ -24,7 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /**
  * The HTTP server of a page. It listens on the loopback interface only. Other users of the computer can reach that,
@@ -38,6 +38,7 @@ final class PageServer implements AutoCloseable {
     private static final int HTTP_HEADERS_TOO_LARGE = 431;
     private static final List<String> READING_METHODS = List.of("GET", "HEAD");
     private static final String HOST = "127.0.0.1";
+    private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
     private static final int TOKEN_BYTES = 16;
 
     /** An action can wait long for a group without a leader. The other threads remain for the view. */
@@ -163,14 +164,16 @@ final class PageServer implements AutoCloseable {
         return Response.refusal(HttpURLConnection.HTTP_BAD_METHOD, Text.of("clusterpage.wrong-method", allowed));
     }
 
-    /** Browsers leave out the default port of HTTP, and the origin of a GET request of the page itself. */
-    private boolean isFromOwnPage(Headers headers) {
-        int port = http.getAddress().getPort();
-        List<String> origins = headers.getOrDefault("Origin", List.of());
-        return Stream.of(HOST, "localhost")
-                .map(name -> port == 80 ? name : name + ":" + port)
-                .anyMatch(host -> List.of(host).equals(headers.get("Host"))
-                        && origins.stream().allMatch(origin -> origin.equals("http://" + host)));
+    /**
+     * The port may be any, because a forwarded one has another number; the origin must have the same. Browsers leave out
+     * the origin of a GET request of the page itself.
+     */
+    private static boolean isFromOwnPage(Headers headers) {
+        List<String> hosts = headers.getOrDefault("Host", List.of());
+        return hosts.size() == 1
+                && LOOPBACK.matcher(hosts.get(0)).matches()
+                && headers.getOrDefault("Origin", List.of()).stream()
+                        .allMatch(origin -> origin.equals("http://" + hosts.get(0)));
     }
 
     private boolean hasToken(Headers headers) {

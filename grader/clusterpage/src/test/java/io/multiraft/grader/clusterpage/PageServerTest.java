@@ -95,6 +95,16 @@ class PageServerTest {
         assertThat(performed).containsExactly(new Action.Crash("n1"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:9", "127.0.0.1", "[::1]:9"})
+    void thePageWorksThroughAForwardedPortButNoPageOfAnotherPortDoes(String host) throws IOException {
+        headers.put("Host", host);
+        headers.put("Origin", "http://localhost:8");
+        assertRefused();
+        headers.put("Origin", "http://" + host);
+        assertThat(post(CRASH)).startsWith("HTTP/1.1 200");
+    }
+
     @Test
     void aRequestWithoutTheTokenIsRefused() throws IOException {
         headers.remove("Authorization");
@@ -129,7 +139,7 @@ class PageServerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"example.org:PORT", "127.0.0.1", "127.0.0.1.example.org:PORT", ""})
+    @ValueSource(strings = {"example.org:PORT", "localhost:1@example.org", "127.0.0.1.example.org:PORT", ""})
     void aRequestWithAWrongHostIsRefused(String host) throws IOException {
         headers.remove("Origin");
         headers.put("Host", host.replace("PORT", Integer.toString(port)));

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 
 /** Performs the actions that give a command to a client, or to a server of lab 1. */
 final class Commands {
-    private static final Pattern KEY_OR_VALUE = Pattern.compile("[a-z0-9_=+:/-]{1,20}");
+    private static final Pattern KEY_OR_VALUE = Pattern.compile("[^\\p{Cc}\\p{Cs}\\x{FFFD}]{1,100}");
     private static final int MAX_SHOWN = 3;
 
     private final Simulation simulation;

@@ -3,31 +3,30 @@ package io.multiraft.grader.explore;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
+import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
-import java.text.Normalizer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A line of a {@link RunFile} that is neither blank nor a comment.
  *
  * @param number counted from 1
  * @param text the words as they were written
- * @param arguments the words after the verb, in lower case
+ * @param arguments the words after the verb, in their plain form
  */
 public record Line(
         int number,
         String text,
         @JsonIgnore Verb verb,
         @JsonIgnore List<String> arguments) {
-    private static final Splitter WORDS = Splitter.on(CharMatcher.whitespace()).omitEmptyStrings();
+    private static final int MAX_HASHES = 100;
 
     /**
      * Reads a line; empty if it has no words.
@@ -35,20 +34,44 @@ public record Line(
      * @throws InvalidRunException if the verb is unknown or has the wrong arguments
      */
     static Optional<Line> parse(int number, String line) {
-        // NFKC turns the full-width letters and digits of Chinese input methods into ASCII
-        List<String> written = WORDS.splitToList(
-                Normalizer.normalize(line, Normalizer.Form.NFKC).split("#", 2)[0]);
-        if (written.isEmpty()) {
+        List<LineWords.Word> words = LineWords.of(line, /* wordsMayHaveHash= */ false);
+        if (words.isEmpty()) {
             return Optional.empty();
         }
-        List<String> words =
-                written.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
-        Verb verb = choose(number, words.get(0), List.of(Verb.values()), Verb::word);
-        List<String> arguments = words.subList(1, words.size());
-        if (!verb.accepts(arguments)) {
-            throw new InvalidRunException(number, Text.of("explore.usage", verb.usage()));
+        Verb verb = choose(number, words.get(0).meaning(), List.of(Verb.values()), Verb::word);
+        // "put c1 k order#1" has a value with a #, but "put c1 k v# my first write" can only have a comment
+        if (verb.hasValues()) {
+            words = Stream.iterate(
+                            line.length(),
+                            end -> end > 0,
+                            end -> line.replace('＃', '#').lastIndexOf('#', end - 1))
+                    .limit(MAX_HASHES)
+                    .map(end -> LineWords.of(line.substring(0, end), /* wordsMayHaveHash= */ true))
+                    .filter(longest -> isComplete(verb, longest) && !LineWords.hasOpenQuote(longest))
+                    .findFirst()
+                    .orElse(words);
         }
-        return Optional.of(new Line(number, UntrustedText.printable(String.join(" ", written)), verb, arguments));
+        List<String> arguments = LineWords.arguments(verb, words);
+        if (LineWords.hasOpenQuote(words)) {
+            throw new InvalidRunException(number, Text.of("explore.open-quote"));
+        } else if (!verb.accepts(arguments)) {
+            throw new InvalidRunException(number, verb.advice());
+        }
+        String text = words.stream().map(LineWords.Word::written).collect(Collectors.joining(" "));
+        return Optional.of(new Line(number, UntrustedText.printable(text), verb, arguments));
+    }
+
+    private static boolean isComplete(Verb verb, List<LineWords.Word> words) {
+        List<String> arguments = LineWords.arguments(verb, words);
+        try {
+            return verb.accepts(arguments)
+                    && (verb != Verb.TXN
+                            || !TxnWords.parse(arguments.subList(1, arguments.size()))
+                                    .operations()
+                                    .isEmpty());
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /**

@@ -65,7 +65,7 @@ final class Traffic {
 
     /** The name of a timer as one word. */
     static String nameOf(Timer timer) {
-        return Normalizer.normalize(timer.name(), Normalizer.Form.NFKC).replaceAll("[\\p{C}\\p{Z}#]|^$", "_");
+        return Normalizer.normalize(timer.name(), Normalizer.Form.NFKC).replaceAll("[\\p{C}\\p{Z}#,;、]|^$", "_");
     }
 
     private Set<Address> addresses() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
+import com.google.common.collect.Lists;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -53,12 +55,23 @@ enum Verb {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    String usage() {
-        return (word() + " " + parameters).strip();
+    /** How to write a line with this verb. */
+    Text advice() {
+        String usage = (word() + " " + parameters).strip();
+        return Text.of(
+                this == RUN ? "explore.usage-of-run" : hasValues() ? "explore.usage-with-values" : "explore.usage",
+                usage);
+    }
+
+    /** Whether keys or values follow, which can be any text. */
+    boolean hasValues() {
+        return compareTo(PROPOSE) >= 0 && compareTo(TXN) <= 0;
     }
 
     boolean accepts(List<String> words) {
-        return arguments.matcher(String.join(" ", words)).matches();
+        return arguments
+                .matcher(String.join(" ", Lists.transform(words, word -> word.replaceAll("\\s|^$", "_"))))
+                .matches();
     }
 
     /** Whether the line says where the run starts, and is no action. */

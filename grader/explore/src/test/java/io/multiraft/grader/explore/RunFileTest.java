@@ -65,4 +65,47 @@ class RunFileTest {
                         .text())
                 .isEqualTo("# mine\nheal # first\nrun\n");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            put c1 k order#1                    | c1/k/order#1
+            put c1 k order#1 # why              | c1/k/order#1
+            put c1 k v# it's my first write     | c1/k/v
+            txn c1 put k a#1, get m#then read   | c1/put/k/a#1/get/m
+            txn c1 put k a#1, get m;            | c1/put/k/a#1/get/m
+            timeout n1#why                      | n1
+            put c1 k "Hello, #1"# why           | c1/k/Hello, #1
+            put c1 'a b' it's                   | c1/a b/it's
+            put c1 键 “你好，世界”              | c1/键/你好，世界
+            put c1，k，你好                     | c1/k/你好
+            put c1 to a->b                      | c1/to/a->b
+            partition n1, n2、n3                | n1/n2/n3
+            partition {n1,"N2"}                 | n1/n2
+            deliver n1 -> n2                    | n1/n2
+            drop g1-1->g2-1: Pull reply 2       | g1-1/g2-1/pullreply/2
+            hold n1→n2                          | n1/n2
+            deliver from n1 to n2               | n1/n2
+            move admin 1 => 2                   | admin/1/2
+            run 1s                              | 1000
+            run 1.5 seconds                     | 1500
+            run 1,000 ms                        | 1000
+            run ２秒                            | 2000
+            """)
+    void aLineMeansWhatItsWriterHasMeant(String line, String arguments) {
+        assertThat(new RunFile(line).actions().get(0).arguments()).containsExactly(arguments.split("/", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            put c1 k hello world | in quotes if it contains a blank
+            put c1 k 1,000       | a comma
+            put c1 k #1          | begins a comment
+            put c1 k "hello      | A quote is not closed
+            run 1min             | For more than 10 s
+            run 1.000            | whole number of milliseconds
+            run 1,5s             | as in 1.5s
+            """)
+    void anAmbiguousLineIsRefusedWithItsCause(String line, String cause) {
+        assertThatThrownBy(() -> new RunFile(line)).hasMessageContaining(cause);
+    }
 }
