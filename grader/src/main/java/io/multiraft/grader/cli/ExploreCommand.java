@@ -5,6 +5,7 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.explore.session.RunView;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -81,30 +82,64 @@ final class ExploreCommand extends SteppingCommand {
         return serve(run, RunSession.chooseCode(layers, run.run(), this::printNotice), RunSession::view);
     }
 
-    /** A report usually begins with a test that is not randomized, so the newest schedule stands in for that. */
+    /** The test calls the code directly, so there is nothing to take over. */
+    private static final class NoNetworkException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Opens the failure that the last report has named; if that is not possible, the newest failed randomized run. */
     private int forkLastFailure() throws InterruptedException {
         Optional<LastFailure> failure = new ProgressFile(LabHome.path()).lastFailure();
-        Path schedule = failure.map(LastFailure::schedule)
-                .map(LabHome.path()::resolve)
-                .or(() -> FileAccess.filesIn(new FailurePages(LabHome.path()).folder()).stream()
-                        .filter(file -> file.toString().endsWith(".schedule.json"))
-                        .max(Comparator.comparingLong(file -> file.toFile().lastModified())))
-                .orElseThrow(() -> new IllegalArgumentException(Text.format("explore.no-randomized-failure")));
-        printLine(FileAccess.relativePath(LabHome.path(), schedule));
-        return fork(
-                schedule,
-                failure.filter(any -> !layers.isSpecified())
-                        .map(LastFailure::implementation)
-                        .orElseGet(layers::choice));
+        ImplementationChoice choice = failure.filter(any -> !layers.isSpecified())
+                .map(LastFailure::implementation)
+                .orElseGet(layers::choice);
+        String obstacle = failure.map(last -> Text.format("explore.no-network", last.test()))
+                .orElse(Text.format("explore.no-failure"));
+        try {
+            return failure.filter(LastFailure::replayable).isPresent()
+                    ? fork(failure.get(), choice)
+                    : forkNewest(obstacle, choice);
+        } catch (NoNetworkException e) {
+            return forkNewest(obstacle, choice);
+        }
+    }
+
+    private int forkNewest(String obstacle, ImplementationChoice choice) throws InterruptedException {
+        Path schedule = FileAccess.filesIn(new FailurePages(LabHome.path()).folder()).stream()
+                .filter(file -> file.toString().endsWith(".schedule.json"))
+                .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+                .orElseThrow(() -> new IllegalArgumentException(obstacle));
+        printNotice(obstacle);
+        printLine(Text.format("explore.other-failure", FileAccess.relativePath(LabHome.path(), schedule)));
+        return fork(schedule, choice);
+    }
+
+    private int fork(LastFailure failure, ImplementationChoice choice) throws InterruptedException {
+        RunFile run = RunFile.fromEvent(0, new RunFile.SeededTest(failure.test(), failure.seed()));
+        return failure.schedule() == null
+                ? fork(new OpenRun(unusedFile(), run, Optional.empty()), choice)
+                : fork(LabHome.path().resolve(failure.schedule()), choice);
     }
 
     private int fork(Path schedule, ImplementationChoice choice) throws InterruptedException {
+        return fork(
+                new OpenRun(unusedFile(), RunFile.fromEvent(0), Optional.of(StoredSchedule.read(schedule))), choice);
+    }
+
+    private int fork(OpenRun run, ImplementationChoice choice) throws InterruptedException {
         if (event != null && event < 0) {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--event"));
         }
-        OpenRun run = new OpenRun(
-                unusedFile(), RunFile.fromEvent(event == null ? 0 : event), Optional.of(StoredSchedule.read(schedule)));
-        return serve(run, choice, event == null ? RunSession::forkBeforeEnd : RunSession::view);
+        return serve(run, choice, session -> {
+            RunView view = event == null ? session.forkBeforeEnd() : session.forkAt(event);
+            if (run.schedule().isEmpty() && view.position().nodes().isEmpty()) {
+                throw new NoNetworkException();
+            }
+            printLine(Text.format(
+                    view.fork().failure() == null ? "explore.ui.test-passes" : "explore.ui.test-fails",
+                    view.fork().title()));
+            Optional.ofNullable(view.fork().failure()).ifPresent(this::printLine);
+        });
     }
 
     private static Path unusedFile() {

@@ -103,8 +103,7 @@ class ClusterPageTest {
         goToStep("key");
         assertThat(execute("put")).isEqualTo("The key \"" + KEY + "\" is stored.");
         int bucket = Key2BucketID.of(ByteString.copyFromUtf8(KEY), 4);
-        assertThat(textOf("#result .steps"))
-                .matches("bucket " + bucket + " → group 1 → leader shard 1-\\d → index \\d+");
+        assertThat(textOf("#result .steps")).matches("bucket " + bucket + " → group 1 → leader g1-\\d → index \\d+");
         assertThat(textOf("#result code")).startsWith("./lab kv put '" + KEY + "' ");
         assertThat(textOf(".tile.followed")).isEqualTo("" + bucket);
 
@@ -133,7 +132,7 @@ class ClusterPageTest {
         goToStep("end");
         act("#speed :first-child");
         assertThat(act("[data-gid='2'] [data-action=transfer]"))
-                .startsWith("The leadership has been transferred to shard 2-");
+                .startsWith("The leadership has been transferred to g2-");
         assertThat(textOf("#result code")).startsWith("./lab group transfer 127.0.0.1:");
         moveTheKeyAndLetGroup1Leave(bucket);
         awaitWritesReadBack();
@@ -253,7 +252,10 @@ class ClusterPageTest {
     private static String lineOf(JsonNode server) {
         return "%s | %s | %s | term %s | last index %s, committed up to %s, applied up to %s | %7$s"
                 .formatted(Stream.of("address", "server", "role", "term", "lastIndex", "commitIndex", "lastApplied")
-                        .map(field -> server.path(field).asText())
+                        .map(field -> server.path(field)
+                                .asText()
+                                .replace("config ", "cfg")
+                                .replace("shard ", "g"))
                         .toArray());
     }
 

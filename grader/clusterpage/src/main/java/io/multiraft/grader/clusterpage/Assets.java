@@ -39,13 +39,28 @@ record Assets(String index, String words, List<String> own) {
                     "api.js",
                     "explore.js",
                     "explore-run.js",
-                    "explore-system.js",
+                    "explore-cards.js",
+                    "explore-controls.js",
+                    "explore-envelopes.js",
+                    "explore-history.js",
+                    "explore-links.js",
+                    "explore-picture.js",
                     "redraw.js",
                     "shared.js"));
 
     /** Files of the failure page, and the path by which {@code shared.js} imports them. */
-    private static final List<String> SHARED =
-            List.of("theme.css", "elements.js", "messages.js", "log-cell.js", "variables.js");
+    private static final List<String> SHARED = List.of(
+            "theme.css",
+            "elements.js",
+            "messages.js",
+            "log-cell.js",
+            "variables.js",
+            "notation.js",
+            "diagram.css",
+            "labels.js",
+            "lanes.js",
+            "rows.js",
+            "run.js");
 
     private static final String SHARED_PATH = "/page/src/main/resources/io/multiraft/grader/timeline/";
 

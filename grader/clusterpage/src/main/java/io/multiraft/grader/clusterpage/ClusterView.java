@@ -74,4 +74,12 @@ record ClusterView(
 
     /** A line in the list of events. */
     record Event(long timeMillis, String kind, String text) {}
+
+    /** The name that a server has on all pages: {@code cfg1}, {@code g2-1} or {@code n1}. Its identity is like "shard 2-1". */
+    static String nameOf(Object identity) {
+        return identity.toString()
+                .replaceFirst("^config ", "cfg")
+                .replaceFirst("^shard ", "g")
+                .replaceFirst("^\\S+ (?=\\d+$)", "n");
+    }
 }

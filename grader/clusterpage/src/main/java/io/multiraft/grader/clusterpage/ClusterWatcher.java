@@ -157,7 +157,7 @@ final class ClusterWatcher {
         Optional<ObservedNode> node = Optional.ofNullable(observations.nodes().get(address));
         return new ClusterView.Member(
                 address.text(),
-                node.map(each -> each.identity().toString()).orElse(address.text()),
+                node.map(each -> ClusterView.nameOf(each.identity())).orElse(address.text()),
                 node.isPresent(),
                 cluster.servers().running(address).isEmpty(),
                 conditions.isCutOff(address),

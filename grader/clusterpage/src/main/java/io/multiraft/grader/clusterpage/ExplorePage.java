@@ -57,16 +57,22 @@ public final class ExplorePage implements AutoCloseable {
     private Reply perform(JsonNode request) {
         return switch (request.path("action").asText()) {
             case "add" ->
-                showing(session.add(
+                add(
                         request.path("after").asInt(Integer.MAX_VALUE),
-                        request.path("line").asText()));
+                        request.path("line").asText());
             case "go-to" -> showing(session.goTo(request.path("count").asInt()));
-            case "compare" -> showing(session.compare(request.path("correct").asBoolean()));
+            case "compare" -> showing(session.compare(request.path("both").asBoolean()));
             case "open" -> showing(session.openPuzzle(request.path("puzzle").asText()));
             case "fork" -> showing(session.forkAt(request.path("event").asLong()));
-            case "save" -> new Reply(true, session.save().shown(), null);
+            case "save" -> new Reply(true, session.save().shown(), session.view());
             default -> refusal(Text.of("clusterpage.no-action"));
         };
+    }
+
+    private Reply add(int after, String line) {
+        RunView view = session.add(after, line);
+        boolean isSolved = view.task() != null && view.task().lesson() != null;
+        return isSolved ? new Reply(true, session.saveSolution().shown(), session.view()) : showing(view);
     }
 
     private synchronized Reply reply(Supplier<Reply> work) {

@@ -86,7 +86,7 @@ record KeyActions(RunningCluster cluster, Clients clients, Observations observat
                 steps.add(Text.of("clusterpage.route.group", gid));
             }
         });
-        steps.add(Text.of("clusterpage.route.leader", execution.server().toString()));
+        steps.add(Text.of("clusterpage.route.leader", ClusterView.nameOf(execution.server())));
         if (execution.index().isPresent()) {
             steps.add(Text.of("clusterpage.route.index", execution.index().getAsLong()));
         } else if (command.getOperation() == Operation.GET) {

@@ -33,7 +33,7 @@ final class RecentEvents {
         if (event instanceof RaftEvent.Committed) {
             return; // by far the most frequent event; the logs show it
         } else if (event instanceof RaftEvent raft) {
-            addRaftEvent(server.toString(), raft);
+            addRaftEvent(ClusterView.nameOf(server), raft);
         } else if (event instanceof ShardEvent shard) {
             addShardEvent(shard);
         }

@@ -49,7 +49,7 @@ final class RemoteGroups {
                 .flatMap(group -> group.servers().servers().stream())
                 .map(server -> new ClusterView.Member(
                         server.address(),
-                        server.reachable() ? server.server() : server.address(),
+                        server.reachable() ? ClusterView.nameOf(server.server()) : server.address(),
                         false,
                         !server.reachable(),
                         false,

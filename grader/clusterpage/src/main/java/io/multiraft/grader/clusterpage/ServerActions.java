@@ -16,7 +16,9 @@ record ServerActions(RunningCluster cluster, Conditions conditions, Observations
                 .filter(node -> node.getKey().text().equals(action.server()))
                 .findFirst()
                 .map(node -> perform(
-                        action, node.getKey(), node.getValue().identity().toString()))
+                        action,
+                        node.getKey(),
+                        ClusterView.nameOf(node.getValue().identity())))
                 .orElseGet(() -> ActionResult.failed(Text.of("clusterpage.unknown-server", action.server())));
     }
 

@@ -1,33 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the task, the actions of the run and its outcome. The Java record `RunView` explains the data.
+// Draws the task, the outcome of the run, and the fields of the nodes. The Java record `RunView` explains the data.
 
-import { disabledIf, withKey } from './explore-system.js';
+import { disabledIf, withKey } from './explore-controls.js';
+import { explained } from './explore-history.js';
 import { actionButton, redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { html, legend, say, variableSection } from './shared.js';
 
 /**
- * @typedef {{name: string, fault: string, goal: string, hints: string[], brokenRule: ?string, verdict: string, lesson: ?string, difference: number, showsCorrect: boolean, others: Record<string, string>}} Task
+ * @typedef {import('./explore-picture.js').Position} Position
+ * @typedef {import('./explore-cards.js').SimNode} SimNode
+ * @typedef {{words: string, differs: boolean}} Row
+ * @typedef {{step: number, faulty: Row[], correct: Row[]}} Difference
+ * @typedef {{name: string, fault: string, goal: string, hints: string[], controls: string[], brokenRule: ?string, verdict: string, lesson: ?string, difference: ?Difference, correct: ?Position, others: {name: string, label: string, solved: boolean}[]}} Task
  * @typedef {{heading: string, paragraphs: Record<string, string>}} Problem
- * @typedef {{system: string, code: string, actions: {number: number, text: string}[], position: import('./explore-system.js').Position, problem: ?Problem, task: ?Task, forkEvent: ?number, keys: string[]}} View
+ * @typedef {{system: string, code: string, actions: {number: number, text: string}[], position: Position, problem: ?Problem, task: ?Task, fork: ?{event: number, title: string, failure: ?string}, keys: string[]}} View
+ * @typedef {{fields: boolean, all: boolean, hints: number}} Settings
  */
 
-/** Of an action other than the last, only so many effects are listed. */
-const MAX_EARLIER_EFFECTS = 3;
+const MAX_COMPARED_ROWS = 6;
+
+/** @type {Record<string, string[]>} what the legend explains in each system, besides the roles */
+const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'versions'], sharded: ['buckets', 'sessions', 'versions'], transactions: ['buckets', 'versions'] };
 
 /**
  * @param {View} view
- * @param {boolean} showsFields
+ * @param {Settings} settings
  */
-export function drawControls({ system, code, actions, position, task, forkEvent }, showsFields) {
+export function drawHeader({ system, code, actions, position, task, fork }, settings) {
   const count = position.steps.length;
-  const puzzles = Object.entries(task?.others ?? {}).map(([value, label]) => html('option', { value }, label));
+  const toggle = (/** @type {'fields' | 'all'} */ name) => actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
+  const puzzles = task?.others.map(({ name, label, solved }) => html('option', { value: name }, solved ? `✓ ${label}` : label));
   redraw(
     'controls',
     html('h1', {}, say('title')),
-    task ? html('select', { id: 'puzzle', 'aria-label': say('puzzle') }, puzzles) : html('span', {}, `${system} (${code})`),
-    forkEvent === null ? undefined : html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: forkEvent })),
-    html('span', { class: 'last faint' }, say('clock', { millis: Math.round(position.micros / 1000), event: position.events })),
-    withKey('f', actionButton(say('fields'), { action: 'fields' }, { 'aria-pressed': String(showsFields) })),
+    task ? html('select', { id: 'puzzle', 'aria-label': say('puzzle') }, puzzles) : html('span', { class: 'code', title: code }, `${system} (${code})`),
+    task ? html('span', { class: 'faint' }, say('solved-count', { count: task.others.filter(({ solved }) => solved).length, total: task.others.length })) : undefined,
+    fork ? html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: fork.event })) : undefined,
+    html('span', { class: 'last faint' }, `${Math.round(position.micros / 1000)} ms`),
+    task?.controls.length ? toggle('all') : undefined,
+    withKey('f', toggle('fields')),
     withKey('u', actionButton(say('undo'), { action: 'go-to', by: -1 }, disabledIf(!count))),
     withKey('r', actionButton(say('redo'), { action: 'go-to', by: 1 }, disabledIf(count === actions.length || Boolean(position.end)))),
     withKey('s', actionButton(say('save'), { action: 'save' })),
@@ -35,68 +46,117 @@ export function drawControls({ system, code, actions, position, task, forkEvent 
 }
 
 /**
+ * @param {string} looks
+ * @param {(Node | undefined)[]} paragraphs
+ * @param {(Node | undefined)[]} buttons
+ */
+function banner(looks, paragraphs, buttons) {
+  return html('div', { class: `banner ${looks}` }, html('div', {}, paragraphs), html('div', { class: 'buttons' }, buttons));
+}
+
+/**
  * @param {Task} task
  * @param {number} hints how many are shown
  */
-export function drawTask(task, hints) {
+function puzzleBanner(task, hints) {
+  const fault = html('p', {}, task.fault);
+  if (task.lesson) {
+    const place = task.others.findIndex(({ name }) => name === task.name);
+    const next = [...task.others.slice(place + 1), ...task.others.slice(0, place)].find(({ solved }) => !solved);
+    const compare = actionButton(say(task.correct ? 'show-faulty' : 'show-both'), { action: 'compare', both: !task.correct }, { class: 'main' });
+    return banner('solved', [fault, html('b', { id: 'verdict' }, task.verdict)], [withKey('b', compare), next && actionButton(say('next-puzzle'), { action: 'open', puzzle: next.name })]);
+  }
   const count = task.hints.length;
-  const next = actionButton(say('hint', { number: Math.min(hints + 1, count), count }), { action: 'hint' }, disabledIf(hints >= count));
-  const content = task.showsCorrect
-    ? [html('p', {}, html('b', {}, say('correct-system'))), html('p', {}, task.lesson)]
-    : [
-        count ? withKey('h', next) : undefined,
-        html('p', {}, task.fault),
-        html('p', {}, html('b', {}, say('goal'), ' ', task.goal)),
-        html('ol', { 'aria-live': 'polite' }, task.hints.slice(0, hints).map((hint) => html('li', {}, hint))),
-      ];
-  redraw('task', ...content);
+  const hint = withKey('h', actionButton(say('hint', { number: Math.min(hints + 1, count), count }), { action: 'hint' }, disabledIf(hints >= count)));
+  return banner('', [fault, html('b', {}, say('goal'), ' ', task.goal), html('ol', {}, task.hints.slice(0, hints).map((text) => html('li', {}, text)))], count ? [hint] : []);
 }
 
 /** @param {View} view */
-export function drawRun({ actions, position: { steps }, task }) {
-  const items = actions.map(({ number, text }, index) => {
-    const step = steps[index];
-    const isCurrent = index === steps.length - 1;
-    const all = step?.effects ?? [];
-    const effects = isCurrent || all.length <= MAX_EARLIER_EFFECTS ? all : ['…', ...all.slice(1 - MAX_EARLIER_EFFECTS)];
-    return html(
-      'div',
-      { class: `step ${isCurrent ? 'current' : ''} ${step ? '' : 'undone'} ${step?.skipped ? 'skipped' : ''}` },
-      actionButton(`${String(number).padStart(3)} ${text}`, { action: 'go-to', count: index + 1 }, { tabindex: '-1' }),
-      effects.map((effect) => html('p', {}, effect)),
-      task?.difference === index ? html('p', { class: 'warning' }, say('differs')) : undefined,
-    );
-  });
-  const start = actions.length ? actionButton(`    ${say('start')}`, { action: 'go-to', count: 0 }) : html('p', {}, say('introduction'));
-  redraw('run', html('h2', {}, say('run')), start, ...items);
+function testBanner({ fork, position: { origin, steps } }) {
+  if (!fork) return undefined;
+  const next = steps.length ? undefined : origin?.next;
+  const step = next ? say('next-step', { step: next.node ? say('event-of', { actor: next.node, words: next.text }) : next.text }) : '';
+  return banner(
+    fork.failure ? 'failed' : '',
+    [html('p', {}, say(fork.failure ? 'test-fails' : 'test-passes', { test: fork.title })), html('b', {}, fork.failure), html('p', {}, steps.length ? say('left-test') : step)],
+    [
+      withKey(',', actionButton(say('step-back'), { action: 'fork', event: origin?.previousEvent ?? 0 }, disabledIf(!fork.event || steps.length > 0))),
+      withKey('.', actionButton(say('step-forward'), { action: 'fork', event: next?.event ?? 0 }, { class: 'main', ...disabledIf(!next) })),
+    ],
+  );
 }
 
-/** @param {Task} task */
-function solution(task) {
-  const names = Object.keys(task.others);
-  const next = names[names.indexOf(task.name) + 1];
+/**
+ * What each system does in one action: that of their first difference, or the last one while both are shown.
+ *
+ * @param {View} view
+ * @param {Task} task
+ * @param {Difference} difference
+ */
+function comparison({ actions, position }, { correct, lesson }, difference) {
+  const step = correct ? position.steps.length - 1 : difference.step;
+  const told = [position, correct].map((each) => (each?.steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text)));
+  const sides = step === difference.step ? [difference.faulty, difference.correct] : told.map((own, side) => own.map((words) => ({ words, differs: !told[1 - side].includes(words) })));
+  const firstDifference = Math.min(...sides.map((rows) => [...rows, { differs: true }].findIndex(({ differs }) => differs)));
+  const isLong = sides.some((rows) => rows.length > MAX_COMPARED_ROWS);
+  const excerpt = (/** @type {Row[]} */ rows) => rows.filter(({ differs }, at) => !isLong || differs || rows[at + 1]?.differs || [at, at + 1].includes(firstDifference));
+  const column = (/** @type {string} */ name, /** @type {Row[]} */ rows) =>
+    html(
+      'div',
+      { class: name },
+      html('h3', {}, say(name)),
+      html('div', { class: 'rows', tabindex: 0 }, excerpt(rows).map(({ words, differs }) => html('p', { class: differs ? 'differs' : '' }, words)), rows.length > firstDifference ? undefined : html('p', { class: 'faint' }, say('nothing-more'))),
+    );
+  const title = step < 0 ? say('start') : say(step === difference.step ? 'differs' : 'step', { number: step + 1, action: explained(actions[step].text) });
   return html(
     'div',
-    { class: 'solved' },
-    html('b', { id: 'verdict' }, task.showsCorrect ? '' : task.verdict),
-    actionButton(say(task.showsCorrect ? 'show-faulty' : 'show-correct'), { action: 'compare', correct: !task.showsCorrect }, { class: 'main' }),
-    html('div', { class: 'row' }, actionButton(say('save-answer'), { action: 'save' }), next && actionButton(say('next'), { action: 'open', puzzle: next })),
+    { class: 'comparison' },
+    html('h2', {}, title, ' ', html('span', { class: 'faint' }, correct ? say('step-both') : '')),
+    column('faulty', sides[0]),
+    column('correct', sides[1]),
+    html('p', { class: 'lesson' }, html('b', {}, say('lesson')), ' ', lesson),
   );
 }
 
 /** @param {View} view */
-function outcome({ problem, task, position }) {
+function outcome(view) {
+  const { problem, task, position } = view;
   if (problem) {
     const paragraphs = Object.entries(problem.paragraphs).flatMap(([label, text]) => [html('dt', {}, label), html('dd', {}, text)]);
-    const advice = position.steps.length ? say('undo-advice') : '';
-    return html('div', { class: 'problem' }, html('b', {}, problem.heading), html('dl', {}, paragraphs), advice);
+    return html('div', { class: 'problem' }, html('b', {}, position.steps.length ? say('undo-advice') : view.fork ? say('fails-here') : problem.heading), html('dl', {}, paragraphs));
   }
-  if (task?.lesson) return solution(task);
-  if (task && position.end) return html('div', { class: 'problem' }, task.verdict);
-  return task?.brokenRule ? html('div', {}, html('b', {}, say('broken-rule')), task.brokenRule) : undefined;
+  if (task?.difference) return comparison(view, task, task.difference);
+  return task && position.end ? html('div', { class: 'problem' }, task.verdict) : undefined;
 }
 
-/** @param {View} view */
-export function drawOutcome(view) {
+/**
+ * @param {View} view
+ * @param {Settings} settings
+ */
+export function drawTexts(view, { hints }) {
+  const { task, position, system, keys, actions, fork } = view;
+  redraw('task', task ? puzzleBanner(task, hints) : testBanner(view));
   redraw('outcome', outcome(view));
+  redraw('remark', ...(task?.brokenRule && !position.end ? [html('b', {}, say('broken-rule')), ' ', task.brokenRule] : []));
+  redraw('introduction', ...(actions.length || fork ? [] : ['introduction', 'select-help', 'keys-help'].map((key) => html('p', {}, say(key)))));
+  redraw('legend', ...legend(['roles', ...LEGENDS[system], ...(system === 'raft' ? [] : ['changes'])]), keys.map((key, bucket) => say('key-in-bucket', { key, bucket })).join(' '));
+  redraw('spoken', ...(position.steps.at(-1)?.effects ?? []).map(({ node, text }) => html('p', {}, `${node} ${text}`)));
+}
+
+/**
+ * Lists the fields of nodes, and marks those that had other values before.
+ *
+ * @param {SimNode[]} nodes
+ * @param {SimNode[]} before
+ */
+export function drawFields(nodes, before) {
+  const tables = nodes.flatMap(({ name, fields }) => {
+    const old = before.find((node) => node.name === name)?.fields ?? fields;
+    const removed = Object.fromEntries(Object.keys(old).map((field) => [field, null]));
+    const events = [{ kind: 'start', variables: old }, { kind: 'start', variables: { ...removed, ...fields } }];
+    return variableSection({ events }, 1, name) ?? [];
+  });
+  const isChanged = (/** @type {HTMLElement} */ table) => Number(Boolean(table.querySelector('.changed')));
+  tables.sort((one, other) => isChanged(other) - isChanged(one));
+  redraw('fields', html('p', { class: 'faint' }, say(tables.length ? 'fields-help' : 'no-fields')), ...tables);
 }

@@ -2,8 +2,10 @@
 // The page of `./lab explore` and `./lab puzzle`. The server keeps the run, and answers each request with a whole view.
 
 import { request } from './api.js';
-import { drawControls, drawOutcome, drawRun, drawTask } from './explore-run.js';
-import { ARGUMENTS, drawFields, drawSystem } from './explore-system.js';
+import { drawTools, openMenu } from './explore-controls.js';
+import { drawHistory } from './explore-history.js';
+import { Picture } from './explore-picture.js';
+import { drawFields, drawHeader, drawTexts } from './explore-run.js';
 import { part, redraw } from './redraw.js';
 import { html, say } from './shared.js';
 
@@ -11,35 +13,40 @@ import { html, say } from './shared.js';
 
 /** @type {import('./explore-run.js').View | undefined} */
 let view;
-/** @type {import('./explore-system.js').SimNode[]} the nodes before the last change */
-let nodesBefore = [];
-let shownHints = 0;
+/** @type {import('./explore-picture.js').Position | undefined} the position before the last change */
+let before;
+/** @type {string[]} the names of the selected nodes */
+let selected = [];
+const settings = { fields: false, all: false, hints: 0 };
+const [picture, correctPicture] = [new Picture('picture'), new Picture('correct-picture')];
+const input = /** @type {HTMLInputElement} */ (part('line'));
 /** Requests are sent one after the other, because each depends on the view before it. */
 let lastRequest = Promise.resolve();
 let waitingRequests = 0;
 
-function tickedBoxes() {
-  return [...part('nodes').querySelectorAll('input')].filter((input) => input.checked);
+function envelopes() {
+  return /** @type {HTMLElement[]} */ ([...part('picture').querySelectorAll('.envelope > :first-child')]);
 }
 
 function draw() {
   if (!view) return;
   const { task, position } = view;
-  const ticked = tickedBoxes().map((box) => box.value);
-  drawControls(view, !part('fields').hidden);
-  if (task) {
-    drawTask(task, shownHints);
-    part('task').classList.toggle('correct', task.showsCorrect);
-    /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
-  }
-  drawSystem(view, ticked);
-  if (!part('fields').hidden) drawFields(position.nodes.filter(({ name }) => !ticked.length || ticked.includes(name)), nodesBefore);
-  drawRun(view);
-  drawOutcome(view);
-  if (position.end || task?.showsCorrect) {
-    document.querySelectorAll('[data-line], .node form button').forEach((button) => button.setAttribute('disabled', ''));
-  }
-  part('run').querySelector(task?.showsCorrect ? '.warning, .current' : '.current')?.scrollIntoView({ block: 'nearest' });
+  const needed = settings.all || !task?.controls.length ? undefined : ['deliver', ...task.controls];
+  const hasAdmin = (needed?.some((verb) => ['move', 'join', 'leave', 'query'].includes(verb)) ?? true) || view.actions.some(({ text }) => /admin/i.test(text));
+  const shows = (/** @type {{name: string}} */ { name }) => name !== 'admin' || hasAdmin;
+  const scene = { view, selected, shows, offers: (/** @type {string} */ control) => !position.end && !task?.correct && (needed?.includes(control) ?? true) };
+  const focused = envelopes().findIndex((each) => each.parentElement?.contains(document.activeElement));
+  document.body.className = task?.correct ? 'both' : task?.lesson ? 'is-solved' : '';
+  part('fields').hidden = !settings.fields;
+  drawHeader(view, settings);
+  if (task) /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
+  drawTexts(view, settings);
+  drawTools(scene);
+  if (settings.fields) drawFields(position.nodes.filter(({ name }) => !selected.length || selected.includes(name)), before?.nodes ?? []);
+  picture.draw(position, task?.correct ?? (task?.lesson ? undefined : before), scene);
+  if (task?.correct) correctPicture.draw(task.correct, position, scene);
+  else drawHistory(view, (count) => send({ action: 'go-to', count }));
+  if (focused >= 0) (envelopes()[focused] ?? envelopes().at(-1))?.focus();
 }
 
 /**
@@ -48,19 +55,22 @@ function draw() {
  */
 async function exchange(action, onSuccess) {
   const after = view?.position.steps.length ?? 0;
+  const line = String(action?.line ?? '');
   const body = JSON.stringify({ after, count: after + Number(action?.by ?? 0), ...action });
-  const reply = await (action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}));
-  redraw('notice', ...String(reply.message).split('\n').filter(Boolean).map((line) => html('span', {}, line)));
+  const [reply] = await Promise.all([action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}), picture.depart(line)]);
+  redraw('notice', ...String(reply.message).split('\n').filter(Boolean).map((text) => html('span', {}, text)));
   part('notice').className = reply.ok ? 'ok' : '';
+  if (!action && view && JSON.stringify(reply.view) === JSON.stringify(view)) return; // a click may be under way
   if (reply.view) {
     const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
-    if (isOtherPuzzle) shownHints = 0;
-    if (isOtherPuzzle || String(action?.line).startsWith('partition')) tickedBoxes().forEach((box) => (box.checked = false));
-    if (action) nodesBefore = view?.position.nodes ?? [];
+    if (isOtherPuzzle) settings.hints = 0;
+    if (isOtherPuzzle || line.startsWith('partition')) selected = [];
+    if (action) before = isOtherPuzzle ? undefined : view?.position;
     view = reply.view;
     onSuccess?.();
   }
   draw();
+  if (line && reply.view) picture.replay(reply.view.position);
 }
 
 /**
@@ -79,42 +89,62 @@ function send(action, onSuccess) {
     });
 }
 
-/** @param {Action} action */
-function act(action) {
-  if (action.action === 'hint') shownHints++;
-  else if (action.action === 'fields') part('fields').toggleAttribute('hidden');
-  else send(action);
-  draw();
-}
+/** @type {Record<string, (action: Action) => void>} what the page does without the server */
+const OWN_ACTIONS = {
+  hint: () => settings.hints++,
+  toggle: ({ name }) => (name === 'all' ? (settings.all = !settings.all) : (settings.fields = !settings.fields)),
+  select: ({ name }) => (selected = selected.includes(String(name)) ? selected.filter((each) => each !== name) : [...selected, String(name)]),
+  type: ({ line }) => Object.assign(input, { value: line }).focus(),
+};
 
 document.addEventListener('click', ({ target }) => {
-  const action = target instanceof Element && target.closest('button')?.dataset.request;
-  if (action) act(JSON.parse(action));
+  const button = target instanceof Element ? target.closest('button') : null;
+  if (button?.dataset.menu) openMenu(button);
+  // a second click on an envelope that is leaving would deliver the next message of its link
+  if (!button?.dataset.request || button.matches('.leaving > *')) return;
+  button.closest('.envelope')?.classList.add('leaving');
+  part('menu').togglePopover(false);
+  const action = JSON.parse(button.dataset.request);
+  if (!OWN_ACTIONS[action.action]) return send(action);
+  OWN_ACTIONS[action.action](action);
+  draw();
 });
 
 document.addEventListener('submit', (event) => {
   event.preventDefault();
-  const form = /** @type {HTMLFormElement} */ (event.target);
-  const values = new FormData(form);
-  const verb = event.submitter?.getAttribute('value');
-  const words = verb ? [verb, form.dataset.node, ...ARGUMENTS[verb].map((name) => values.get(name))] : [values.get('line')];
-  send({ action: 'add', line: words.join(' ') }, () => form.reset());
+  send({ action: 'add', line: input.value }, () => (input.value = ''));
 });
 
 document.addEventListener('change', ({ target }) => {
-  const { id, value, type } = /** @type {HTMLInputElement} */ (target);
-  if (id === 'puzzle') send({ action: 'open', puzzle: value });
-  else if (id === 'fork') send({ action: 'fork', event: Number(value) });
-  else if (type === 'checkbox') draw();
+  const field = /** @type {HTMLInputElement} */ (target);
+  if (field.id === 'puzzle') send({ action: 'open', puzzle: field.value });
+  else if (field.id === 'fork') send({ action: 'fork', event: Number(field.value) }, () => field.remove());
 });
+
+/**
+ * Moves the focus through the open menu, or else through the envelopes.
+ *
+ * @param {number} step
+ */
+function focusNext(step) {
+  const all = part('menu').matches(':popover-open') ? [...part('menu').querySelectorAll('button')] : envelopes();
+  const current = all.findIndex((each) => each === document.activeElement);
+  all.at(current < 0 ? Math.min(step, 0) : (current + step) % all.length)?.focus();
+}
 
 document.addEventListener('keydown', (event) => {
   const target = /** @type {HTMLElement} */ (event.target);
-  if (event.key === 'Escape') target.blur();
-  if (event.ctrlKey || event.metaKey || event.altKey || target.matches('input:not([type=checkbox])')) return;
-  const button = [...document.querySelectorAll('button')].find((each) => each.getAttribute('aria-keyshortcuts') === event.key);
-  if (button) button.click();
-  else if (event.key === '/') part('line').focus();
+  const isArrow = event.key.startsWith('Arrow');
+  if (event.key === 'Escape' && !target.closest('#menu')) target.blur();
+  if (event.ctrlKey || event.metaKey || event.altKey || target.matches(isArrow ? 'input, select, [tabindex]' : 'input')) return;
+  /** @type {import('./explore-controls.js').Choice[]} */
+  const choices = JSON.parse(target.closest('.envelope')?.querySelector('.more')?.getAttribute('data-menu') ?? '[]');
+  const choice = choices.find(({ key }) => key === event.key);
+  const button = [...document.querySelectorAll('button')].find((each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth);
+  if (choice) send({ action: 'add', line: choice.line });
+  else if (button) button.click();
+  else if (isArrow) focusNext(['ArrowRight', 'ArrowDown'].includes(event.key) ? 1 : -1);
+  else if (event.key === '/') input.focus();
   else return;
   event.preventDefault();
 });
@@ -122,7 +152,8 @@ document.addEventListener('keydown', (event) => {
 // The user may come back from the editor, with other code.
 window.addEventListener('focus', () => view?.task || send());
 window.addEventListener('hashchange', () => location.reload());
+window.addEventListener('resize', draw);
 
 document.title = say('title');
-['placeholder', 'aria-label'].forEach((attribute) => part('line').setAttribute(attribute, say('type')));
+['placeholder', 'aria-label'].forEach((attribute) => input.setAttribute(attribute, say('type')));
 send();

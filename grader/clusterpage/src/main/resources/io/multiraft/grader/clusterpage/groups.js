@@ -2,7 +2,7 @@
 // The groups: their servers with the ends of their logs, and their buckets.
 
 import { actionButton, part, redraw } from './redraw.js';
-import { html, logCell, roleName, say } from './shared.js';
+import { html, legend, logCell, progressOf, roleName, say, statusName } from './shared.js';
 
 /**
  * @typedef {import('./api.js').Group} Group
@@ -10,7 +10,6 @@ import { html, logCell, roleName, say } from './shared.js';
  * @typedef {{route?: ?import('./api.js').Route, bucket?: number}} Marks the followed key, and the bucket to move
  */
 
-const BUCKET_STATUSES = ['serving', 'pulling', 'frozen'];
 const MOVE_MILLIS = 900;
 
 /**
@@ -19,7 +18,7 @@ const MOVE_MILLIS = 900;
  */
 function log(raft, followedIndex) {
   const cells = raft.log.map(({ index, term }) => {
-    const progress = index <= raft.lastApplied ? 'applied' : index <= raft.commitIndex ? 'committed' : 'appended';
+    const progress = progressOf(index, raft);
     return logCell(index, term, index === followedIndex ? [progress, 'followed'] : [progress]);
   });
   const title = say('indices', { lastIndex: raft.lastIndex, commitIndex: raft.commitIndex, appliedIndex: raft.lastApplied });
@@ -40,12 +39,11 @@ function serverButtons({ address: server, local, down, cutOff, raft }) {
  */
 function serverCard(server, followedIndex) {
   const { raft } = server;
-  const kind = server.name.slice(0, server.name.indexOf(' ') + 1);
   const role = server.down ? say('legend-crash') : raft ? roleName(raft.role) : say('starting');
   return html(
     'div',
     { class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`, 'data-address': server.address },
-    html('div', { class: 'state' }, html('b', { title: server.address }, html('span', { class: 'kind' }, kind), server.name.slice(kind.length)), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
+    html('div', { class: 'state' }, html('b', { title: server.address }, server.name), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
     raft ? log(raft, followedIndex) : html('div', { class: 'log failure' }, server.failure ?? ''),
     html('div', { class: 'buttons' }, serverButtons(server)),
   );
@@ -56,7 +54,7 @@ function serverCard(server, followedIndex) {
  * @param {Marks} marks
  */
 function tile({ bucket, status, records, note }, marks) {
-  const words = BUCKET_STATUSES.includes(status) ? say(`legend-${status}`) : status;
+  const words = statusName(status);
   return html(
     'button',
     {
@@ -149,12 +147,5 @@ export function drawGroups({ configGroup, groups }, marks) {
 
 /** @param {boolean} isSharded */
 export function drawLegend(isSharded) {
-  redraw(
-    'legend',
-    say('legend-entry'),
-    ...['appended', 'committed', 'applied'].flatMap((progress) => [logCell(7, '2', [progress]), say(`legend-${progress}`)]),
-    html('i', { class: 'cut-off' }),
-    say('is-cut-off'),
-    ...(isSharded ? BUCKET_STATUSES : []).flatMap((status) => [html('i', { class: status }), say(`legend-${status}`)]),
-  );
+  redraw('legend', ...legend(['roles', 'log', ...(isSharded ? ['buckets'] : [])]));
 }

@@ -4,10 +4,12 @@ package io.multiraft.grader.clusterpage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.explore.LocalPlayer;
+import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunReport;
 import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.testing.Browser;
@@ -16,6 +18,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,59 +29,146 @@ import org.junit.jupiter.api.io.TempDir;
 class ExplorePageTest {
     private static final String IDLE = """
             new Promise((resolve) => {
-              const check = () => (document.body.ariaBusy === 'true' ? setTimeout(check, 5) : resolve(0));
+              const isBusy = () => document.body.ariaBusy === 'true' || document.querySelector('.envelope')?.parentElement.getAnimations({subtree: true}).length;
+              const check = () => (isBusy() ? setTimeout(check, 5) : resolve(0));
               check();
             })""";
 
-    private static RunSession session(OpenRun run) {
-        return new RunSession(LabHome.path(), ImplementationChoice.all("reference"), new LocalPlayer(), run);
+    /** The words of each envelope that nothing covers at any of its corners. */
+    private static final String UNCOVERED_ENVELOPES = """
+            [...document.querySelectorAll('.envelope')].filter((envelope) => {
+              const {left, right, top, bottom} = envelope.getBoundingClientRect();
+              return [left + 4, right - 4].every((x) => [top + 4, bottom - 4].every((y) => envelope.contains(document.elementFromPoint(x, y))));
+            }).map((envelope) => envelope.innerText)""";
+
+    private static final Player PLAYER = new LocalPlayer();
+    private static Browser browser;
+
+    @TempDir
+    Path folder;
+
+    private ExplorePage page;
+
+    @BeforeAll
+    static void startBrowser(@TempDir Path profile) throws IOException, InterruptedException {
+        browser = Browser.start(Browser.executable().orElseThrow(), profile);
     }
 
-    private static void click(Browser browser, String attribute, String... values)
-            throws IOException, InterruptedException {
-        for (String value : values) {
-            browser.evaluate("document.querySelector('[data-" + attribute + "^=\"" + value + "\"]').click();" + IDLE);
+    @AfterAll
+    static void closeBrowser() {
+        browser.close();
+    }
+
+    @AfterEach
+    void thePageHasFitAndHadNoError() throws IOException, InterruptedException {
+        page.close();
+        assertThat(browser.evaluate("[document.documentElement.scrollHeight, picture.style.overflow].join()")
+                        .asText())
+                .isEqualTo("720,clip");
+        assertThat(browser.consoleMessages()).isEmpty();
+    }
+
+    private static RunSession session(OpenRun run) {
+        return new RunSession(LabHome.path(), ImplementationChoice.all("reference"), PLAYER, run);
+    }
+
+    private void open(String lines, boolean reducesMotion) throws IOException, InterruptedException {
+        page = new ExplorePage(
+                session(new OpenRun(folder.resolve("my.run"), new RunFile(lines.replace(';', '\n')), Optional.empty())),
+                0);
+        browser.emulate(1280, 720, reducesMotion);
+        browser.open(page.address());
+        browser.evaluate("""
+                window.movements = 0;
+                const animate = Element.prototype.animate;
+                Element.prototype.animate = function (...values) { movements++; return animate.apply(this, values); };
+                """ + IDLE);
+    }
+
+    private static void click(String... lines) throws IOException, InterruptedException {
+        for (String line : lines) {
+            browser.click("[data-line^='" + line + "']");
+            browser.evaluate(IDLE);
         }
     }
 
-    private static String textOf(Browser browser, String id) throws IOException, InterruptedException {
+    private static void press(String... keys) throws IOException, InterruptedException {
+        for (String key : keys) {
+            browser.press(key);
+            browser.evaluate(IDLE);
+        }
+    }
+
+    private static String textOf(String selector) throws IOException, InterruptedException {
         browser.evaluate(IDLE);
-        return browser.evaluate("document.getElementById('" + id + "').innerText")
+        return browser.evaluate(
+                        "[...document.querySelectorAll('" + selector + "')].map((each) => each.textContent).join('|')")
                 .asText();
     }
 
     @Test
-    void aPuzzleThatIsSolvedByClickingGetsTheSameVerdictFromItsFile(@TempDir Path folder, @TempDir Path profile)
+    void aPuzzleThatIsSolvedByClickingIsSavedAndComparedWithTheCorrectSystem()
             throws IOException, InterruptedException {
-        OpenRun run = new OpenRun(folder.resolve("answer.run"), RunFile.ofPuzzle("forgotten-vote"), Optional.empty());
-        try (ExplorePage page = new ExplorePage(session(run), 0);
-                Browser browser = Browser.start(Browser.executable().orElseThrow(), profile)) {
-            browser.open(page.address());
-            assertThat(textOf(browser, "task"))
-                    .contains("does not save its vote")
-                    .doesNotContain("after a crash");
-            browser.press("h");
-            assertThat(textOf(browser, "task")).contains("after a crash");
+        open("puzzle forgotten-vote", /* reducesMotion= */ true);
+        assertThat(textOf("#task")).contains("does not save its vote").doesNotContain("after a crash");
+        press("h");
+        assertThat(textOf("#task")).contains("after a crash");
+        browser.evaluate("document.getElementById('line').value = '<b>x'; document.forms.typed.requestSubmit()");
+        assertThat(textOf("#notice")).startsWith("\"<b>x\" is not known");
 
-            browser.evaluate("document.getElementById('line').value = '<b>x'; document.forms.typed.requestSubmit()");
-            assertThat(textOf(browser, "notice")).startsWith("\"<b>x\" is not known");
+        click("timeout n1", "timeout n2", "deliver n1 n3", "deliver n3 n1", "deliver n2 n3");
+        assertThat(textOf("#diagram")).contains("does not vote for n2");
+        press("u");
+        assertThat(textOf("#diagram")).doesNotContain("does not vote for n2");
+        browser.click("[data-node=n3] .more");
+        click("crash n3");
+        assertThat(textOf(".down h2")).contains("n3", "crashed");
+        click("restart n3", "deliver n2 n3", "deliver n3 n2");
 
-            click(browser, "line", "timeout n1", "timeout n2", "deliver n1 n3", "deliver n3 n1", "deliver n2 n3");
-            assertThat(textOf(browser, "run")).contains("does not vote for n2");
-            browser.press("u");
-            assertThat(textOf(browser, "run")).doesNotContain("does not vote for n2");
-            click(browser, "line", "crash n3", "restart n3", "deliver n2 n3", "deliver n3 n2");
-            String verdict = textOf(browser, "verdict");
-            click(browser, "action", "save", "compare");
+        String verdict = textOf("#verdict");
+        assertThat(verdict).isEqualTo("Solved! n1 and n2 have both become leader of term 1.");
+        assertThat(textOf(".harmed .name")).isEqualTo("n1|n2");
+        assertThat(textOf("#outcome")).contains("step 6: restart n3", "would vote again", "rule 1 of step 1C");
+        press("b");
+        assertThat(textOf("[data-node=n3] .changed")).isEqualTo("no vote in this term|voted for n1");
+        assertThat(browser.evaluate("movements").asInt()).isZero();
+        StringWriter replay = new StringWriter();
+        assertThat(new RunReport(new PrintWriter(replay)).print(session(OpenRun.read(folder.resolve("my.run")))))
+                .isTrue();
+        assertThat(replay.toString().lines()).contains(verdict);
+    }
 
-            assertThat(verdict).isEqualTo("Solved! n1 and n2 have both become leader of term 1.");
-            assertThat(textOf(browser, "run")).contains("does not vote for n2", "faulty system first shows");
-            assertThat(textOf(browser, "task")).contains("rule 1 of step 1C");
-            assertThat(browser.consoleMessages()).isEmpty();
-            StringWriter replay = new StringWriter();
-            assertThat(new RunReport(new PrintWriter(replay)).print(session(OpenRun.read(run.file()))))
-                    .isTrue();
-            assertThat(replay.toString().lines()).contains(verdict);
-        }
+    @Test
+    void twelveEnvelopesCanBeToldApartAndHandledWithTheKeyboard() throws IOException, InterruptedException {
+        open("system raft 5;timeout n1;timeout n1;timeout n2", /* reducesMotion= */ true);
+        assertThat(browser.evaluate(UNCOVERED_ENVELOPES)).hasSize(12).doesNotHaveDuplicates();
+
+        press("ArrowRight", "Enter", "x", "d", "ArrowRight", "o", "Tab", "Enter", "ArrowDown", "Enter", "a", "s");
+
+        assertThat(TextFile.read(folder.resolve("my.run"))).endsWith("""
+                deliver n1 n2 RequestVote
+                drop n1 n3 RequestVote
+                duplicate n1 n4 RequestVote
+                hold n1 n4 RequestVote 2
+                duplicate n1 n4 RequestVote 2
+                settle
+                """);
+    }
+
+    @Test
+    void aBucketTravelsWithItsKeysAndSessions() throws IOException, InterruptedException {
+        open(
+                "system sharded;join admin 1 2;run 1s;put c1 k <i>你好;move admin 1 1;settle;timeout g2-1 shard/poll;settle;"
+                        + "timeout g1-1 shard/poll;settle g1-1 cfg1;deliver g1-1 g2-1;partition c2",
+                /* reducesMotion= */ false);
+        assertThat(textOf(".envelope.about-chunk")).contains("bucket 1", "k = \"<i>你好\", session c1 #1");
+        assertThat(browser.evaluate("document.querySelectorAll('.wires .cross').length")
+                        .asInt())
+                .isEqualTo(3);
+
+        click("deliver g2-1 g1-1");
+
+        assertThat(textOf("[data-node=g1-1] .serving .fact.changed")).isEqualTo("k = \"<i>你好\"|session c1 #1");
+        assertThat(browser.evaluate("movements").asInt()).isPositive();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -12,14 +13,18 @@ import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.txn.TxnHistoryChecker;
-import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.subject.Fact;
+import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.Key2BucketID;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.rpc.TxnOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Checks the results that clients get, and finds the harms that they show. */
 final class ClientHistory {
@@ -57,16 +63,28 @@ final class ClientHistory {
         int number = transactions.recordCall(client, transaction, clock.getAsLong());
         return result -> {
             transactions.recordReturn(number, (TxnResult) result, clock.getAsLong());
-            checkTransactions();
+            checkTransactions(client, Lists.transform(transaction.operations(), TxnOperation::getKey));
         };
     }
 
-    private void checkTransactions() {
+    /** The result of a client, and the values of its keys on the leaders. */
+    private static List<String> partsOf(int client, List<ByteString> keys) {
+        return Stream.concat(
+                        Stream.of(Findings.part("c" + client, "result")),
+                        keys.stream()
+                                .flatMap(key -> Stream.of(
+                                        Fact.idOfValue(key),
+                                        "key:" + Key2BucketID.of(key, Nodes.BUCKETS) + ":" + RunNames.word(key)))
+                                .map(id -> Findings.part(Findings.LEADERS, id)))
+                .toList();
+    }
+
+    private void checkTransactions(int client, List<ByteString> keys) {
         try {
             transactions.check();
         } catch (Violation found) {
             findings.add(
-                    Harm.NOT_SERIALIZABLE, found.property(), found.finding().facts());
+                    Harm.NOT_SERIALIZABLE, found.property(), found.finding().facts(), partsOf(client, keys));
         }
     }
 
@@ -76,7 +94,7 @@ final class ClientHistory {
             int number = transactions.recordCall(client, command, clock.getAsLong());
             return result -> {
                 transactions.recordReturn(number, (KvResult) result, clock.getAsLong());
-                checkTransactions();
+                checkTransactions(client, List.of(command.getKey()));
             };
         }
         commands.add(command);
@@ -88,14 +106,14 @@ final class ClientHistory {
                 findings.passes(store::checkLinearizable);
                 if (command.getOperation() == Operation.GET
                         && findings.violation().isPresent()) {
-                    findHarm(operation, (KvResult) result);
+                    findHarm(client, operation, (KvResult) result);
                 }
             }
         };
     }
 
     /** Judges a read against the writes alone, so that an earlier wrong read does not count against it. */
-    private void findHarm(int read, KvResult result) {
+    private void findHarm(int client, int read, KvResult result) {
         var history = store.history();
         ByteString key = commands.get(read).getKey();
         var relevant = IntStream.range(0, commands.size())
@@ -111,18 +129,23 @@ final class ClientHistory {
         Optional<String> repeated = result instanceof KvResult.Found found
                 ? repeatedAppend(key, found.value().toStringUtf8())
                 : Optional.empty();
-        Text returned = Text.of("explore.get-returned", FieldText.describe(key), ResultText.of(result));
+        Text value = result instanceof KvResult.Found found
+                ? TxnText.value(Optional.of(found.value()))
+                : ResultText.of(result);
+        Text returned = Text.of("explore.get-returned", "c" + client, TxnText.key(key), value);
+        List<String> parts = partsOf(client, List.of(key));
         if (repeated.isPresent()) {
             findings.add(
                     Harm.DOUBLE_APPEND,
                     Property.EXACTLY_ONCE,
-                    Text.of("explore.double-append", returned, repeated.get()));
+                    Text.of("explore.double-append", returned, repeated.get()),
+                    parts);
             return;
         }
         Text facts = Text.of("explore.stale-read", returned);
-        findings.add(Harm.STALE_READ, Property.LINEARIZABILITY, facts);
+        findings.add(Harm.STALE_READ, Property.LINEARIZABILITY, facts, parts);
         if (result instanceof KvResult.NoSuchKey) {
-            findings.add(Harm.LOST_WRITE, Property.LINEARIZABILITY, facts);
+            findings.add(Harm.LOST_WRITE, Property.LINEARIZABILITY, facts, parts);
         }
     }
 
@@ -136,7 +159,7 @@ final class ClientHistory {
     }
 
     /** Records a call. Returns what records its result. */
-    Consumer<Object> recordCall(ConfigCommand command) {
+    Consumer<Object> recordCall(String client, ConfigCommand command) {
         ConfigHistoryChecker.Operation operation = configs.recordCall(command);
         pendingConfigCommands++;
         changes += command.hasQuery() ? 0 : 1;
@@ -151,7 +174,10 @@ final class ClientHistory {
                 findings.add(
                         Harm.EXTRA_VERSION,
                         Property.EXACTLY_ONCE,
-                        Text.of("explore.extra-version", configs.latestKnownVersion(), changes));
+                        Text.of("explore.extra-version", client, configs.latestKnownVersion(), changes),
+                        List.of(
+                                Findings.part(client, "result"),
+                                Findings.part(Findings.LEADERS, "version:" + configs.latestKnownVersion())));
             }
         };
     }

@@ -12,11 +12,11 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
@@ -24,6 +24,7 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnMessages;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,9 @@ final class Commands {
     private final Multiset<ByteString> accepted = HashMultiset.create();
     private final ListMultimap<SimNode, String> sent = ArrayListMultimap.create();
 
+    /** Transactions and plain commands have the numbers that the check of their history gives them. */
+    private long callCount;
+
     /** Without a {@code history}, results are not judged: a randomized run has had commands that it would not know. */
     Commands(
             Simulation simulation,
@@ -57,6 +61,7 @@ final class Commands {
         this.nodes = nodes;
         this.journal = journal;
         this.history = history;
+        this.callCount = journal.names().lastTransaction();
     }
 
     void send(Line line) {
@@ -76,8 +81,8 @@ final class Commands {
                 nodes.track(command);
                 await(
                         node,
-                        line.verb(),
-                        words,
+                        (nodes.kind() == SystemKind.TRANSACTIONS ? "T" + ++callCount + ": " : "")
+                                + journal.names().command(command),
                         history.map(known -> known.recordCall(numberOf(node), command, simulation::nowMicros)));
                 submit(node, command.toByteString());
             }
@@ -85,7 +90,10 @@ final class Commands {
             default -> {
                 ConfigCommand command =
                         configCommand(line, words.stream().map(Long::valueOf).toList());
-                await(node, line.verb(), words, history.map(known -> known.recordCall(command)));
+                await(
+                        node,
+                        journal.names().command(command),
+                        history.map(known -> known.recordCall(node.toString(), command)));
                 submit(node, command.toByteString());
             }
         }
@@ -103,12 +111,14 @@ final class Commands {
             throw new InvalidRunException(
                     line.number(), Text.verbatim(e.getMessage()).capitalized().asSentence());
         }
+        TxnRequest call = TxnMessages.run(transaction.operations()).toBuilder()
+                .setId(++callCount)
+                .build();
         await(
                 client,
-                line.verb(),
-                words,
+                journal.names().command(call),
                 history.map(known -> known.recordCall(numberOf(client), transaction, simulation::nowMicros)));
-        ByteString request = TxnMessages.run(transaction.operations()).toByteString();
+        ByteString request = call.toByteString();
         control.perform(() -> simulation.submit(client.address(), TransactionalClient.TASK, request, result -> {}));
     }
 
@@ -116,6 +126,7 @@ final class Commands {
         nodes.proposals().ifPresent(checker -> checker.recordProposed(command));
         Consumer<RaftHarness.ProposedEntry> onAccepted = entry -> {
             accepted.add(command);
+            journal.noteEntry(entry.index(), entry.term(), command);
             nodes.proposals().ifPresent(checker -> checker.recordAccepted(command, entry.index()));
         };
         control.perform(() -> simulation.submit(
@@ -161,12 +172,12 @@ final class Commands {
         return servers;
     }
 
-    private void await(SimNode client, Verb verb, List<String> words, Optional<Consumer<Object>> check) {
-        String command = (verb.word() + " " + String.join(" ", words)).strip() + " → ";
+    private void await(SimNode client, String name, Optional<Consumer<Object>> check) {
+        String command = name + " → ";
         List<String> commands = sent.get(client);
         commands.add(command + "…");
         journal.awaitResult(client, result -> {
-            commands.set(commands.size() - 1, command + ResultText.of(result).shown());
+            commands.set(commands.size() - 1, command + RunNames.result(result));
             check.ifPresent(each -> each.accept(result));
         });
     }

@@ -6,19 +6,26 @@ import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.Position.End;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.run.InteractiveRuns;
+import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.sim.ManualControl;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Variables;
+import io.multiraft.node.Address;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One execution of a run, action by action. To undo an action, a new one performs all actions before it. */
 final class Exploration {
@@ -28,10 +35,14 @@ final class Exploration {
     private final Start start;
     private final Implementations code;
     private final Findings findings = new Findings();
-    private final Journal journal = new Journal();
+    private final NavigableMap<Long, Position.Effect> stepsOfTest = new TreeMap<>();
     private final List<Position.Step> steps = new ArrayList<>();
+    private final Map<SimNode, String> firstRoles = new HashMap<>();
     private volatile Simulation simulation = Nodes.newSimulation();
     private volatile int currentLine;
+    private int simulationCount;
+    private Journal journal;
+    private Position.Origin origin;
     private ManualControl control;
     private Nodes nodes;
     private Commands commands;
@@ -45,16 +56,28 @@ final class Exploration {
         this.code = code;
     }
 
-    /** Brings the system to the state before the first action. */
-    void begin() {
-        attempt(start.fork() == null ? this::boot : this::takeOver);
-        journal.takeEffects();
+    /** Brings the system to the state before the first action. {@code whole} matters only if a test is taken over. */
+    void begin(WholeRun whole) {
+        journal = new Journal(simulation, start.setup().system());
+        attempt(start.fork() == null ? this::boot : () -> takeOver(whole));
+        List<Position.Effect> before = journal.takeEffects();
         firstEvent = simulation.eventCount();
+        simulation
+                .nodes()
+                .forEach(node ->
+                        firstRoles.put(node, (String) journal.state().of(node).get("role")));
+        origin = start.fork() == null ? null : whole.around(firstEvent, before);
+    }
+
+    /** What the test has done, if this run began after all its events. */
+    WholeRun asWholeRun() {
+        stepsOfTest.putIfAbsent(
+                firstEvent, new Position.Effect("", "remark", Text.format("explore.test-ends"), firstEvent, null));
+        return new WholeRun(simulationCount, stepsOfTest, end.cause() == Cause.FAILURE ? end : null);
     }
 
     private void boot() {
         ClientHistory history = new ClientHistory(findings, start.setup().system());
-        journal.follow(simulation);
         takeControl(Optional.of(history));
         // in a puzzle, the check of durability would give the answer away
         nodes.boot(start.setup(), start.goal() == null, history.configs());
@@ -64,14 +87,18 @@ final class Exploration {
         start.setup().actions().forEach(this::dispatch);
     }
 
-    private void takeOver() {
+    private void takeOver(WholeRun whole) {
         Start.Fork fork = start.fork();
-        Optional<Throwable> thrown = InteractiveRuns.follow(fork.test(), fork.schedule(), code, new RunRecorder() {
+        Optional<Throwable> thrown = InteractiveRuns.follow(fork.test(), fork.input(), code, new RunRecorder() {
             @Override
             public void onStart(Simulation started) {
                 simulation = started;
-                ManualControl.stopAfter(started, fork.event());
-                journal.follow(started);
+                if (++simulationCount >= whole.simulations()) {
+                    ManualControl.stopAfter(started, fork.event());
+                    stepsOfTest.clear();
+                    journal = new Journal(started, start.setup().system());
+                    journal.onEffect(effect -> stepsOfTest.putIfAbsent(effect.event(), effect));
+                }
             }
 
             @Override
@@ -83,7 +110,7 @@ final class Exploration {
             fail(thrown.get());
         } else if (simulation.eventCount() < fork.event()) {
             throw new MisfitException(Text.of("explore.run-is-shorter", simulation.eventCount()));
-        } else {
+        } else if (fork.input() instanceof RunInput.WithSchedule) {
             nodes.addClientToFork();
         }
     }
@@ -107,6 +134,7 @@ final class Exploration {
             return;
         }
         currentLine = line.number();
+        long event = simulation.eventCount();
         attempt(() -> {
             if (simulation.eventCount() - firstEvent > MAX_EVENTS) {
                 throw new InvalidRunException(line.number(), Text.of("explore.too-many-events", MAX_EVENTS));
@@ -115,9 +143,10 @@ final class Exploration {
             findings.passes(commands::checkProposals);
         });
         if (end == null || end.cause() == Cause.FAILURE || end.cause() == Cause.HARM) {
-            steps.add(new Position.Step(journal.takeEffects(), false));
+            steps.add(new Position.Step(journal.takeEffects(), false, event));
         } else if (start.skipsMisfits()) {
-            steps.add(new Position.Step(List.of(Text.format("explore.skipped", end.facts())), true));
+            steps.add(new Position.Step(
+                    List.of(Position.Effect.remark(Text.of("explore.skipped", end.facts()))), true, event));
             end = null;
         }
     }
@@ -128,7 +157,7 @@ final class Exploration {
         }
         switch (line.verb()) {
             case DELIVER -> traffic.deliver(traffic.find(line));
-            case DROP -> control.drop(traffic.find(line));
+            case DROP -> traffic.drop(traffic.find(line));
             case DUPLICATE -> control.duplicate(traffic.find(line));
             case HOLD -> traffic.hold(traffic.find(line));
             case SETTLE -> traffic.settle(line);
@@ -166,6 +195,14 @@ final class Exploration {
     }
 
     private void fail(Throwable thrown) {
+        if (start.goal() != null && currentLine > 0 && thrown instanceof NodeFailure failure) {
+            // the player has not written this code, so a place in it would explain nothing
+            simulation.powerOff(simulation.node(failure.node()), 0);
+            String key =
+                    failure.activityText().has("sim.handled-start") ? "explore.cannot-restart" : "explore.stops-itself";
+            end = new End(Cause.FAILURE, currentLine, null, Text.of(key, failure.node()));
+            return;
+        }
         RunOutcome outcome = InteractiveRuns.outcomeOf(thrown, code);
         Text facts = outcome instanceof RunOutcome.GraderError
                 ? Text.of("explore.grader-failed", outcome.facts())
@@ -190,12 +227,16 @@ final class Exploration {
         List<Position.Message> messages = traffic.messages();
         return new Position(
                 List.copyOf(steps),
-                simulation.nodes().stream()
-                        .map(node -> describe(node, withFields))
+                Stream.concat(
+                                simulation.nodes().stream().map(node -> describe(node, withFields)),
+                                journal.scriptedPeers().stream().map(Exploration::describe))
                         .toList(),
+                journal.entries(),
                 messages,
                 control.inFlight().size() - messages.size(),
                 end,
+                findings.partsOf(start.goal()),
+                origin,
                 findings.violation()
                         .filter(any -> start.goal() != null)
                         .map(first -> first.finding().facts())
@@ -206,10 +247,29 @@ final class Exploration {
                 HexFormat.of().toHexDigits(simulation.traceHash()));
     }
 
+    private static Position.Node describe(Address peer) {
+        String group = Nodes.groupOf(peer);
+        return new Position.Node(
+                peer.text(),
+                group,
+                !group.isEmpty(),
+                true,
+                true,
+                List.of(),
+                List.of(),
+                null,
+                Map.of(),
+                Map.of(),
+                List.of(),
+                List.of());
+    }
+
     private Position.Node describe(SimNode node, boolean withFields) {
         return new Position.Node(
                 node.toString(),
+                Nodes.groupOf(node.address()),
                 Nodes.isServer(node),
+                false,
                 node.isUp(),
                 node.isUp() && !journal.awaitsResult(node)
                         ? nodes.commandsOf(node).stream().map(Verb::word).toList()
@@ -218,6 +278,7 @@ final class Exploration {
                         .filter(other -> simulation.isCut(node.address(), other.address()))
                         .map(SimNode::toString)
                         .toList(),
+                firstRoles.get(node),
                 journal.state().of(node),
                 withFields ? Variables.of(node.objectsUnderTest()) : Map.of(),
                 control.timers().stream()

@@ -9,12 +9,17 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The first violation of a run, and the harms that it has caused. */
 final class Findings {
+    static final String LEADERS = "leaders";
+
     private final Map<Harm, Text> harms = new EnumMap<>(Harm.class);
+    private final Map<Harm, Set<String>> parts = new EnumMap<>(Harm.class);
     private Optional<Violation> violation = Optional.empty();
 
     Optional<Violation> violation() {
@@ -25,8 +30,24 @@ final class Findings {
         return Optional.ofNullable(harms.get(harm));
     }
 
+    /**
+     * Names a part of the picture.
+     *
+     * @param node a node, or {@link #LEADERS}
+     * @param id {@code role}, {@code entry:3}, {@code bucket:1}, the latest {@code result}, the id of a fact,
+     *     or {@code key:1:k} for a key of bucket 1 that is shown even if it is missing
+     */
+    static String part(Object node, String id) {
+        return node + " " + id;
+    }
+
+    Set<String> partsOf(Harm harm) {
+        return parts.getOrDefault(harm, Set.of());
+    }
+
     /** Each harm violates a property, which the oracles have usually reported before. */
-    void add(Harm harm, Property property, Text facts) {
+    void add(Harm harm, Property property, Text facts, List<String> harmedParts) {
+        parts.putIfAbsent(harm, Set.copyOf(harmedParts));
         harms.putIfAbsent(harm, facts);
         violation = violation.or(() -> Optional.of(new Violation(property, facts)));
     }

@@ -1,26 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ClientEvent;
-import io.multiraft.grader.harness.CommandText;
-import io.multiraft.grader.harness.ProtocolText;
-import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.RunRecorder;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.sim.UntrustedText;
-import io.multiraft.grader.text.Language;
+import io.multiraft.grader.subject.Label;
+import io.multiraft.grader.subject.MessageLabels;
+import io.multiraft.grader.subject.RunNames;
+import io.multiraft.grader.subject.ServerFacts.Change;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveState;
+import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
-import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.LogEntry;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,100 +36,227 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
-/** Follows a run, and says what the nodes do. */
+/** Follows a run, and collects what the nodes do in each action. */
 final class Journal implements RunRecorder {
-    private static final int MAX_EFFECTS = 40;
-    private static final int MAX_HISTORY = 4;
+    private static final int MAX_EFFECTS = 100;
 
-    private final LiveState state = new LiveState();
-    private final ProtocolText protocol = new ProtocolText(Language.current());
-    private final Map<SimNode, NavigableMap<Long, ByteString>> applied = new HashMap<>();
+    private static final int MAX_APPLIED = 4;
+
+    /** A request that is repeated more often without a change of any data is only waiting for something. */
+    private static final int MAX_REPETITIONS = 2;
+
+    private final RunNames names = new RunNames();
+    private final MessageLabels labels = new MessageLabels(names);
+    private final LiveState state = new LiveState(names);
+    private final Simulation simulation;
+    private final Narrator narrator;
     private final Map<SimNode, Consumer<Object>> resultListeners = new HashMap<>();
-    private final List<String> effects = new ArrayList<>();
-    private Simulation simulation;
+
+    /** In lab 1, the command of each entry, by keys such as {@code 3@2}. */
+    private final Map<String, String> entries = new HashMap<>();
+
+    private final Map<SimNode, NavigableMap<Long, ByteString>> applied = new HashMap<>();
+    private final SystemKind system;
+    private final Deque<Position.Effect> effects = new ArrayDeque<>();
+    private final Multiset<String> repetitions = HashMultiset.create();
+    private final Set<Address> scriptedPeers = new LinkedHashSet<>();
+    private final List<Message> sentInEvent = new ArrayList<>();
+    private Consumer<Position.Effect> listener = effect -> {};
     private NodeEvent cause;
-    private int effectCount;
+    private Message causingMessage;
+    private Narrator.Handled lastEvent;
+    private int eventsInAction;
+    private int omittedEffects;
     private long changeCount;
 
-    void follow(Simulation followed) {
-        simulation = followed;
+    /** What the code prints while its state is read does not belong to the run. */
+    private boolean isInspecting;
+
+    Journal(Simulation simulation, SystemKind system) {
+        this.simulation = simulation;
+        this.system = system;
+        this.narrator = new Narrator(system, state, labels);
         simulation.recordEventsTo(this);
+    }
+
+    /** Passes each effect to {@code newListener}, also those that an action has too many of. */
+    void onEffect(Consumer<Position.Effect> newListener) {
+        listener = newListener;
     }
 
     @Override
     public void record(TraceRecord line) {
-        if (line.kind().equals("prints")) {
-            note(Text.format("explore.prints", line.node(), line.detail()));
+        if (line.kind().equals("prints") && !isInspecting) {
+            note(line.node(), new Change("prints", Text.format("page.ui.prints", line.detail())), null);
+        } else if (line.kind().equals("crashes")) {
+            note(line.node(), new Change("crash", Text.format("page.crashes")), null);
+        }
+    }
+
+    @Override
+    public void onTestStep(Text sentence) {
+        note(sentence.limitedTo(200));
+    }
+
+    @Override
+    public void onScripted(SimNode node, Scripted action) {
+        if (action instanceof Scripted.RaftLayer raft) {
+            state.follow(node, raft);
+        } else if (action instanceof Scripted.Request request) {
+            names.observe(new Address(request.client()), request.content());
         }
     }
 
     @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message message) {
         cause = event;
+        causingMessage = message;
+        eventsInAction++;
+        sentInEvent.clear();
+        lastEvent = null;
     }
 
     @Override
     public void afterHandler(SimNode node, List<NodeEffect> nodeEffects) {
-        List<BucketState> buckets = state.bucketsOf(node);
-        List<Object> changes = new ArrayList<>(state.update(node, cause, nodeEffects, simulation.nowMicros()));
-        if (!buckets.equals(state.bucketsOf(node))) {
-            changes.addAll(Sets.difference(statusOf(state.bucketsOf(node)), statusOf(buckets)));
+        isInspecting = true;
+        LiveState.Changes changes = state.update(node, cause, nodeEffects, simulation.nowMicros());
+        List<Change> told = new ArrayList<>();
+        if (cause instanceof NodeEvent.Start && node.incarnation() > 1) {
+            told.add(new Change("restart", Text.format("page.restarts")));
+            Optional.of(node)
+                    .filter(any -> system == SystemKind.RAFT)
+                    .flatMap(state::checkVote)
+                    .ifPresent(told::add);
         }
-        if (!changes.isEmpty()) {
-            noteChange(node, Text.join("text.join.semicolon", changes).shown());
+        isInspecting = false;
+        if (!changes.protocol().isEmpty()
+                || changes.buckets().stream().anyMatch(each -> !each.kind().equals("deletion"))) {
+            changeCount++;
         }
+        lastEvent = new Narrator.Handled(node, causingMessage, nodeEffects, changes);
+        told.addAll(narrator.essentials(lastEvent));
+        if (!changes.data().isEmpty() || !changes.buckets().isEmpty()) {
+            repetitions.clear();
+        }
+        told.forEach(change -> note(node.toString(), change, causingMessage));
         for (NodeEffect effect : nodeEffects) {
-            if (effect instanceof NodeEffect.Applied entry) {
-                applied.computeIfAbsent(node, key -> new TreeMap<>()).put(entry.index(), entry.command());
-            } else if (effect instanceof NodeEffect.Traced traced
-                    && traced.event() instanceof ClientEvent.Returned returned) {
-                noteChange(node, ResultText.of(returned.result()).shown());
-                Optional.ofNullable(resultListeners.remove(node))
-                        .ifPresent(listener -> listener.accept(returned.result()));
+            if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent event) {
+                observe(node, event);
+            } else if (effect instanceof NodeEffect.Applied entry && system == SystemKind.RAFT) {
+                applied.computeIfAbsent(node, any -> new TreeMap<>()).put(entry.index(), entry.command());
             }
         }
     }
 
-    private static Set<Text> statusOf(List<BucketState> buckets) {
-        return buckets.stream()
-                .map(bucket -> Text.of("explore.bucket-changes", bucket.getBucket(), bucket.getStatus()))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+    private void observe(SimNode client, ClientEvent event) {
+        names.observe(client.address(), event);
+        if (event instanceof ClientEvent.Returned returned) {
+            changeCount++;
+            note(client.toString(), new Change("result", names.describe(returned)), causingMessage);
+            Optional.ofNullable(resultListeners.remove(client)).ifPresent(each -> each.accept(returned.result()));
+        }
     }
 
-    /** Passes the next result of {@code client} to {@code listener}. */
-    void awaitResult(SimNode client, Consumer<Object> listener) {
-        resultListeners.put(client, listener);
+    @Override
+    public void onSend(Message message) {
+        labels.observe(message);
+        sentInEvent.add(message);
+        for (Address end : List.of(message.from(), message.to())) {
+            if (simulation.isScripted(end)) {
+                scriptedPeers.add(end);
+            }
+        }
+        narrator.reply(message).ifPresent(change -> note(message.from().text(), change, null));
+        if (system == SystemKind.RAFT && message.methodName().equals("AppendEntries") && !message.isReply()) {
+            AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
+            long index = request.getPrevLogIndex();
+            for (LogEntry entry : request.getEntriesList()) {
+                noteEntry(++index, entry.getTerm(), entry.getCommand());
+            }
+        }
+    }
+
+    void noteEntry(long index, long term, ByteString command) {
+        entries.computeIfAbsent(index + "@" + term, any -> names.entry(command, /* isOfGroup= */ false));
+    }
+
+    /** Passes the next result of {@code client} to {@code onResult}. */
+    void awaitResult(SimNode client, Consumer<Object> onResult) {
+        resultListeners.put(client, onResult);
     }
 
     boolean awaitsResult(SimNode client) {
         return resultListeners.containsKey(client);
     }
 
-    private void noteChange(SimNode node, String change) {
-        changeCount++;
-        note(node + ": " + change);
+    /** Adds a remark that belongs to no node. */
+    void note(Text remark) {
+        note("", new Change("remark", remark.shown()), null);
     }
 
-    void note(String effect) {
-        if (++effectCount <= MAX_EFFECTS) {
-            effects.add(UntrustedText.printable(effect));
+    private void note(String node, Change change, Message handled) {
+        if (Set.of("message", "refusal").contains(change.kind())
+                && repetitions.add(node + change.text(), 1) >= MAX_REPETITIONS) {
+            return;
+        }
+        Position.Arrival arrival = handled == null
+                ? null
+                : new Position.Arrival(handled.from().text(), handled.methodName(), handled.sentEvent());
+        effects.add(new Position.Effect(
+                node, change.kind(), UntrustedText.printable(change.text()), simulation.eventCount(), arrival));
+        listener.accept(effects.getLast());
+        if (effects.size() > MAX_EFFECTS) {
+            effects.remove();
+            omittedEffects++;
         }
     }
 
-    /** What was noted since the last call. */
-    List<String> takeEffects() {
-        if (effectCount > MAX_EFFECTS) {
-            effects.add(Text.format("explore.more-effects", effectCount - MAX_EFFECTS));
+    /** What was noted since the last call. A single event is told with its routine. */
+    List<Position.Effect> takeEffects() {
+        if (eventsInAction == 1 && lastEvent != null) {
+            tellRoutine(lastEvent);
         }
-        List<String> taken = List.copyOf(effects);
+        if (omittedEffects > 0) {
+            effects.addFirst(Position.Effect.remark(Text.of("explore.more-effects", omittedEffects)));
+        }
+        List<Position.Effect> taken = List.copyOf(effects);
         effects.clear();
-        effectCount = 0;
+        repetitions.clear();
+        eventsInAction = 0;
+        omittedEffects = 0;
         return taken;
     }
 
-    /** Rises whenever the state of a server changes, or a client gets a result. */
+    private void tellRoutine(Narrator.Handled event) {
+        String node = event.node().toString();
+        List<Position.Effect> essentials = List.copyOf(effects);
+        effects.clear();
+        Optional.ofNullable(event.message())
+                .map(narrator::arrival)
+                .filter(arrival -> essentials.stream()
+                        .noneMatch(told -> told.kind().equals("result")
+                                || (told.arrival() != null && told.kind().equals(arrival.kind()))))
+                .ifPresent(arrival -> note(node, arrival, event.message()));
+        effects.addAll(essentials);
+        if (essentials.isEmpty()) {
+            narrator.applications(event, /* isCommandNamed= */ false).forEach(change -> note(node, change, null));
+            narrator.requests(sentInEvent).forEach(change -> note(node, change, null));
+        }
+        List<Address> cutOff = sentInEvent.stream()
+                .filter(sent -> simulation.isCut(sent.from(), sent.to()))
+                .map(Message::to)
+                .distinct()
+                .toList();
+        if (!cutOff.isEmpty()) {
+            note(Text.of("explore.lost-at-cut", Text.list(cutOff)));
+        }
+    }
+
+    /**
+     * Rises whenever Raft or the status of a bucket changes on a server, or a client gets a result. The action {@code
+     * run} stops then, so saved runs depend on what counts.
+     */
     long changeCount() {
         return changeCount;
     }
@@ -132,16 +265,27 @@ final class Journal implements RunRecorder {
         return state;
     }
 
-    String describe(Message message) {
-        return protocol.message(message);
+    Set<Address> scriptedPeers() {
+        return scriptedPeers;
     }
 
-    /** The last commands that a server of lab 1 has applied. */
+    RunNames names() {
+        return names;
+    }
+
+    Map<String, String> entries() {
+        return Map.copyOf(entries);
+    }
+
+    /** The last commands that a server of lab 1 has applied. A faulty one may have others in its log by now. */
     List<String> appliedBy(SimNode server) {
-        return Lists.reverse(applied.getOrDefault(server, new TreeMap<>()).descendingMap().entrySet().stream()
-                .limit(MAX_HISTORY)
-                .map(entry -> Text.format(
-                        "explore.applied", entry.getKey(), CommandText.of(entry.getValue(), Language.current())))
+        return Lists.reverse(applied.getOrDefault(server, new TreeMap<>()).descendingMap().values().stream()
+                .limit(MAX_APPLIED)
+                .map(command -> state.nameOf(server, command))
                 .toList());
+    }
+
+    Label labelOf(Message message) {
+        return labels.of(message);
     }
 }

@@ -30,6 +30,9 @@ public final class LocalPlayer implements Player {
 
     private final LoadingCache<CompiledLayers, Implementations> loaded =
             CacheBuilder.newBuilder().maximumSize(4).build(CacheLoader.from(classes -> new Implementations(classes)));
+    private final LoadingCache<Start, WholeRun> wholeRuns = CacheBuilder.newBuilder()
+            .maximumSize(1)
+            .build(CacheLoader.from(start -> begin(start, WholeRun.UNKNOWN).asWholeRun()));
     private Request last;
     private volatile Exploration current;
 
@@ -41,11 +44,16 @@ public final class LocalPlayer implements Player {
         int performed = continues ? last.run.actions().size() : 0;
         last = new Request(start, run);
         if (!continues) {
-            current = new Exploration(start, loaded.getUnchecked(start.classes()));
-            current.begin();
+            begin(start, start.fork() == null ? WholeRun.UNKNOWN : wholeRuns.getUnchecked(start.afterAllEvents()));
         }
         run.actions().stream().skip(performed).forEach(current::perform);
         return current.position(/* withFields= */ true);
+    }
+
+    private Exploration begin(Start start, WholeRun whole) {
+        current = new Exploration(start, loaded.getUnchecked(start.classes()));
+        current.begin(whole);
+        return current;
     }
 
     /** Answers each line of the standard input, until that ends. */

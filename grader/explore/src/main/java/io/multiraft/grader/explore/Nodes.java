@@ -48,7 +48,7 @@ final class Nodes {
     /** The client that is added to a randomized run, whose own clients may be in the middle of a command. */
     private static final Address ADDED_CLIENT = new Address("me");
 
-    private static final Pattern SERVER = Pattern.compile("(n|cfg|g\\d+(?=-))-?\\d+");
+    private static final Pattern SERVER = Pattern.compile("(n|b|cfg|g\\d+(?=-))-?\\d+");
     private static final int ENTRIES_PER_SNAPSHOT = 3;
     private static final int BYTES_PER_SNAPSHOT = 100;
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,9 @@ public final class RunFile {
     public static final int MAX_CHARACTERS = 100_000;
     /** No encoding needs more. */
     public static final int MAX_BYTES = 4 * MAX_CHARACTERS;
+
+    /** One run of a test. */
+    public record SeededTest(String name, long seed) {}
 
     private final List<String> lines;
     private final Map<Verb, Line> header = new EnumMap<>(Verb.class);
@@ -80,6 +84,16 @@ public final class RunFile {
     /** A run without actions that begins after this event of a randomized run. */
     public static RunFile fromEvent(long event) {
         return new RunFile("from " + event);
+    }
+
+    /** The same for the run of any test with a seed. */
+    public static RunFile fromEvent(long event, SeededTest test) {
+        return new RunFile("from " + event + " " + test.name + " " + test.seed);
+    }
+
+    /** This run, but after another event of its test. */
+    public RunFile startingAfter(long event) {
+        return startingLike(seededTest().map(test -> fromEvent(event, test)).orElseGet(() -> fromEvent(event)));
     }
 
     /** An answer without actions. */
@@ -144,6 +158,13 @@ public final class RunFile {
     /** The event of a randomized run after which this run begins. */
     public Optional<Long> firstEvent() {
         return header(Verb.FROM).map(line -> Long.valueOf(line.argument(0)));
+    }
+
+    /** The test whose run this one continues; empty if there is none, or if a schedule file names it. */
+    public Optional<SeededTest> seededTest() {
+        return header(Verb.FROM)
+                .flatMap(line -> line.optional(2)
+                        .map(seed -> new SeededTest(line.text().split(" ", -1)[2], new BigInteger(seed).longValue())));
     }
 
     public List<Line> actions() {

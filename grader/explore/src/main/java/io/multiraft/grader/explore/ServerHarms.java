@@ -3,8 +3,8 @@ package io.multiraft.grader.explore;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.harness.ExecutedWrite;
-import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -16,8 +16,11 @@ import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.rpc.BucketStatus;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the harms that show on servers. Unlike the oracles, it does not assume that all rules have held so far. */
 final class ServerHarms implements Observer {
@@ -50,7 +53,8 @@ final class ServerHarms implements Observer {
                 findings.add(
                         Harm.TWO_LEADERS,
                         Property.ELECTION_SAFETY,
-                        Text.of("explore.two-leaders", other, message.from(), term));
+                        Text.of("explore.two-leaders", other, message.from(), term),
+                        onBoth(other, message.from(), "role"));
             }
         }
     }
@@ -65,11 +69,15 @@ final class ServerHarms implements Observer {
                 Text facts = Text.of(
                         "explore.lost-entry",
                         first.server,
-                        FieldText.describe(first.command),
+                        TxnText.value(Optional.of(first.command)),
                         applied.index(),
                         node,
-                        FieldText.describe(applied.command()));
-                findings.add(Harm.LOST_ENTRY, Property.STATE_MACHINE_SAFETY, facts);
+                        TxnText.value(Optional.of(applied.command())));
+                findings.add(
+                        Harm.LOST_ENTRY,
+                        Property.STATE_MACHINE_SAFETY,
+                        facts,
+                        onBoth(first.server, node, "entry:" + applied.index(), "result"));
             }
         } else if (effect instanceof NodeEffect.Report report
                 && report.detail() instanceof ExecutedWrite write
@@ -87,7 +95,14 @@ final class ServerHarms implements Observer {
             findings.add(
                     Harm.TWO_OWNERS,
                     Property.SINGLE_OWNER,
-                    Text.of("explore.two-owners", bucket, last.server, writer.server));
+                    Text.of("explore.two-owners", bucket, last.server, writer.server),
+                    onBoth(last.server, writer.server, "bucket:" + bucket));
         }
+    }
+
+    private static List<String> onBoth(Object one, Object other, String... ids) {
+        return Stream.of(ids)
+                .flatMap(id -> Stream.of(Findings.part(one, id), Findings.part(other, id)))
+                .toList();
     }
 }

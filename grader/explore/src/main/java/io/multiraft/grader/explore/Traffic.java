@@ -7,12 +7,14 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.ManualControl.InFlight;
 import io.multiraft.grader.sim.ManualControl.Timer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -49,6 +51,7 @@ final class Traffic {
     private final ManualControl control;
     private final Journal journal;
     private final BooleanSupplier hasEnded;
+    private final ProtocolText protocol = new ProtocolText(Language.current());
     private final Set<InFlight> held = new HashSet<>();
 
     /** An action with several events stops as soon as the run {@code hasEnded}. */
@@ -71,6 +74,7 @@ final class Traffic {
     private Set<Address> addresses() {
         Set<Address> all = new LinkedHashSet<>();
         simulation.nodes().forEach(node -> all.add(node.address()));
+        all.addAll(journal.scriptedPeers());
         control.inFlight()
                 .forEach(copy ->
                         all.addAll(List.of(copy.message().from(), copy.message().to())));
@@ -114,7 +118,7 @@ final class Traffic {
 
     void deliver(InFlight copy) {
         if (isIneffective(copy.message())) {
-            journal.note(Text.format(
+            journal.note(Text.of(
                     control.canArrive(copy.message()) ? "explore.too-late" : "explore.lost",
                     copy.message().to()));
         }
@@ -125,8 +129,16 @@ final class Traffic {
         return !control.canArrive(message) || simulation.isIgnored(message);
     }
 
+    void drop(InFlight copy) {
+        journal.note(Text.of(
+                copy.message().isReply() ? "explore.dropped-reply" : "explore.dropped",
+                journal.labelOf(copy.message()).words()));
+        control.drop(copy);
+    }
+
     /** From now on, only an action that names this message delivers it. */
     void hold(InFlight copy) {
+        journal.note(Text.of("explore.held", journal.labelOf(copy.message()).words()));
         held.add(copy);
     }
 
@@ -172,7 +184,7 @@ final class Traffic {
         repeat(() -> (millis.isPresent() || journal.changeCount() == changes)
                 && (deliverNext(message -> true) || fireNext(deadline)));
         if (journal.changeCount() == changes && !hasEnded.getAsBoolean()) {
-            journal.note(Text.format("explore.nothing-changes"));
+            journal.note(Text.of("explore.nothing-changes"));
         }
     }
 
@@ -207,10 +219,12 @@ final class Traffic {
             String selector = message.from() + " " + message.to() + " " + kindOf(message);
             int earlier = seen.add(selector, 1);
             messages.add(new Position.Message(
+                    message.id(),
                     message.from().text(),
                     message.to().text(),
-                    kindOf(message),
-                    journal.describe(message),
+                    message.isReply(),
+                    journal.labelOf(message),
+                    protocol.message(message),
                     earlier == 0 ? selector : selector + " " + (earlier + 1),
                     held.contains(copy),
                     isIneffective(message)));

@@ -14,7 +14,7 @@ enum Verb {
             "\\S+( [1-" + RunFile.MAX_SERVERS + "])?"),
     SNAPSHOTS("", ""),
     PUZZLE("NAME", "\\S+"),
-    FROM("EVENT", "\\d{1,10}"),
+    FROM("EVENT [TEST SEED]", "\\d{1,10}( \\S+ -?\\d{1,19})?"),
     DELIVER(Words.MESSAGE_USAGE, Words.MESSAGE),
     DROP(Words.MESSAGE_USAGE, Words.MESSAGE),
     DUPLICATE(Words.MESSAGE_USAGE, Words.MESSAGE),

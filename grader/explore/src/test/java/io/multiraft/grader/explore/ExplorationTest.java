@@ -15,6 +15,9 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleCode;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.sim.SimRandom;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,9 +81,53 @@ class ExplorationTest {
         assertThat(end.facts().toString()).contains(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            raft         | timeout n1;timeout n2;deliver n1 n2          | n2: does not vote for n1 in term 1: it has voted for itself
+            kv           | timeout n1;settle;put c1 k order#1;settle    | n1: stores k = "order#1"
+            kv           | run 1s;put c1 键 你好;settle;get c2 键;settle | c2: get 键 → "你好"
+            kv           | timeout n2;settle;put c1 k v;settle          | n1: refuses put k v: not the leader (try n2)
+            config       | timeout n1;settle;join c1 1 2;settle         | n1: applies join g1 g2 (c1 #1)
+            sharded      | move admin 1 1;run 1s                        | g2-1: freezes bucket 1
+            transactions | get c2 k;txn c1 put k 1 put m 2;settle       | g2-1: receives PREPARE T2 (put k "1") from c1
+            transactions | txn c1 put k 1 put m 2;settle                | g1-1: stores decision: T1 committed
+            """)
+    void eachLabIsToldInItsOwnTerms(String system, String run, String effect) {
+        Position position =
+                play(RunFile.of(SystemKind.find(system).orElseThrow()).text() + run);
+
+        assertThat(Iterables.getLast(position.steps()).words())
+                .containsOnlyOnce(effect)
+                .noneMatch(line -> line.matches(".*(commitIndex|appends entry).*"));
+    }
+
+    @Tag("release")
+    @Test
+    void randomActionsEndNoPuzzleInAnException() {
+        PuzzleCode puzzleCode = new PuzzleCode(LabHome.path());
+        for (Puzzle puzzle : new Puzzles(LabHome.path()).all()) {
+            Start start = puzzleCode.faulty(puzzle);
+            Implementations code = new Implementations(start.classes());
+            for (int seed = 0; seed < 30; seed++) {
+                SimRandom random = SimRandom.of(seed, 2);
+                Exploration exploration = new Exploration(start, code);
+                exploration.begin(WholeRun.UNKNOWN);
+                Position position = exploration.position(false);
+                while (position.end() == null && position.steps().size() < 100) {
+                    exploration.perform(
+                            Line.parse(1, randomAction(position, random)).orElseThrow());
+                    position = exploration.position(false);
+                }
+                assertThat(String.valueOf(position.end()))
+                        .as("%s, seed %d", puzzle.name(), seed)
+                        .doesNotContain("java");
+            }
+        }
+    }
+
     @Test
     void runWithoutATimeStopsAtTheFirstChange() {
-        assertThat(play("run").steps().get(0).effects())
+        assertThat(play("run").steps().get(0).words())
                 .singleElement()
                 .asString()
                 .contains("starts an election");
@@ -91,8 +138,7 @@ class ExplorationTest {
         Position position = play(
                 "system raft;snapshots;timeout n1;crash n3;settle;propose n1 a;propose n1 b;propose n1 c;settle;restart n3;run 100");
 
-        assertThat(Iterables.getLast(position.steps()).effects())
-                .anyMatch(effect -> effect.matches("n3: .*snapshot.*"));
+        assertThat(Iterables.getLast(position.steps()).words()).anyMatch(effect -> effect.matches("n3: .*snapshot.*"));
         assertThat(position.nodes().get(2).fields()).containsEntry("RaftNode.lastApplied", "3");
     }
 
@@ -126,7 +172,7 @@ class ExplorationTest {
         SimRandom random = SimRandom.of(seed, 1);
         RunFile run = RunFile.of(system, pick(random, List.of(1, 2, 3, 3, system.isSharded() ? 1 : 5)), seed % 3 == 0);
         Exploration exploration = new Exploration(Start.of(REFERENCE, run), CODE);
-        exploration.begin();
+        exploration.begin(WholeRun.UNKNOWN);
         run.actions().forEach(exploration::perform);
         StringBuilder text = new StringBuilder(run.text());
         for (Position position = exploration.position(false); position.steps().size() < length; ) {

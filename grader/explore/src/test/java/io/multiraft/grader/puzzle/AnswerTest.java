@@ -9,6 +9,8 @@ import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.Start;
+import io.multiraft.grader.explore.session.Difference;
+import io.multiraft.grader.explore.session.SolvedPuzzles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.GradeReport;
@@ -23,13 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("ci")
 class AnswerTest {
     private static final Path HOME = LabHome.path();
     private static final Puzzles PUZZLES = new Puzzles(HOME);
-    private static final PuzzleCode CODE = new PuzzleCode(HOME);
+    static final PuzzleCode CODE = new PuzzleCode(HOME);
     private static final Player PLAYER = new LocalPlayer();
 
     static Stream<String> names() {
@@ -53,11 +56,54 @@ class AnswerTest {
 
         assertThat(text.lines()).hasSizeLessThanOrEqualTo(40);
         assertThat(answer.counts()).as(answer.verdict()::toString).isTrue();
-        assertThat(answer.firstDifference()).isPresent();
+        Difference difference = Difference.of(answer);
+        assertThat(difference.faulty()).isNotEqualTo(difference.correct());
+        assertThat(answer.faulty().harmed()).isNotEmpty();
         assertThat(answer.correct().orElseThrow().brokenRule()).isNull();
         assertThat(List.of("", withoutFaults))
                 .map(play)
                 .allMatch(other -> !other.counts() && other.faulty().end() == null);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            forgotten-entry      | restart n2                | n2: has lost entry 1
+            new-number           | timeout c1 attempt        | c1: sends append k x (c1 #2) to n2
+            forgotten-session    | restart n1                | n1: no longer has session c1 #1
+            repeated-move        | settle                    | n1: stores version 3: g1 [] g2 [0,1]
+            sessions-left-behind | run 1000                  | g2-1: replies to g1-1: data of bucket 1 (k = "oldx", no sessions)
+            late-delete          | deliver g1-1 g2-1 Delete  | g2-1: deletes k = "old"
+            half-transfer        | run 4000                  | g2-1: unlocks k and discards T1's put k "1"
+            """)
+    void theFirstDifferenceIsWhereTheFaultActs(String name, String action, String effect) {
+        Difference difference = Difference.of(Answer.of(PUZZLES.named(name), answerTo(name), CODE, PLAYER));
+
+        assertThat(answerTo(name).actions().get(difference.step()).text()).isEqualTo(action);
+        assertThat(difference.faulty()).contains(new Difference.Row(effect, true));
+    }
+
+    @Test
+    void aFaultyServerThatThrowsEndsThePuzzleWithAPlainSentence() {
+        RunFile run = new RunFile("propose n1 a\nrun 500\nrestart n3");
+
+        assertThat(Answer.of(PUZZLES.named("forgotten-entry"), run, CODE, PLAYER)
+                        .verdict()
+                        .toString())
+                .contains("n3 cannot restart")
+                .doesNotContain("Exception", ".java");
+    }
+
+    @Test
+    void aPuzzleIsListedAsSolvedWhileItsSavedAnswerSolvesIt(@TempDir Path student) {
+        Puzzle puzzle = PUZZLES.named("two-votes");
+        String answer = answerTo("two-votes").text();
+
+        assertThat(List.of("timeout n1", answer, answer, "nonsense"))
+                .map(text -> {
+                    FileAccess.write(student.resolve(puzzle.answerPath()), text);
+                    return new SolvedPuzzles(student, CODE, PLAYER).contains(puzzle);
+                })
+                .containsExactly(false, true, true, false);
     }
 
     @Test

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EarlierAnswersTest {
     private static final Path HOME = LabHome.path();
     private static final Puzzles PUZZLES = new Puzzles(HOME);
-    private static final PuzzleCode CODE = new PuzzleCode(HOME);
     private static final Player PLAYER = new LocalPlayer();
 
     static List<Path> answers() {
@@ -31,7 +30,7 @@ class EarlierAnswersTest {
     void anAnswerOfAnEarlierReleaseStillSolvesItsPuzzle(Path file) {
         RunFile run = RunFile.read(file);
 
-        Answer answer = Answer.of(PUZZLES.answeredBy(run).orElseThrow(), run, CODE, PLAYER);
+        Answer answer = Answer.of(PUZZLES.answeredBy(run).orElseThrow(), run, AnswerTest.CODE, PLAYER);
 
         assertThat(answer.counts()).as(answer.verdict()::toString).isTrue();
     }

@@ -47,8 +47,8 @@ public final class CommandText {
             return of(command, language);
         }
         return parse(LoggedCommand.parser(), command)
-                .filter(logged -> !((LoggedCommand) logged).getCommand().isEmpty())
-                .map(logged -> describe((LoggedCommand) logged, format, language))
+                .filter(logged -> !logged.getCommand().isEmpty())
+                .map(logged -> describe(logged, format, language))
                 .or(() -> parse(format, command).map(message -> FieldText.of(message, language)))
                 .orElseGet(() -> of(command, language));
     }
@@ -88,9 +88,10 @@ public final class CommandText {
                         .in(language);
     }
 
-    private static Optional<Message> parse(Parser<? extends Message> parser, ByteString bytes) {
+    /** The message of which {@code bytes} are exactly the encoding; empty if they have another format. */
+    public static <M extends Message> Optional<M> parse(Parser<M> parser, ByteString bytes) {
         try {
-            Message message = parser.parseFrom(bytes);
+            M message = parser.parseFrom(bytes);
             return message.getUnknownFields().asMap().isEmpty()
                             && message.toByteString().equals(bytes)
                     ? Optional.of(message)

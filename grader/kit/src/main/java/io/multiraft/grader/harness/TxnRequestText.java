@@ -29,6 +29,21 @@ public final class TxnRequestText {
                 };
     }
 
+    /** For example {@code DECIDE T1 commit}, with the name of the attempt. */
+    public static String nameOf(TxnRequest request, String attempt) {
+        return request.getType()
+                + switch (request.getType()) {
+                    case RUN -> "";
+                    case DECIDE, FINISH -> " " + attempt + (request.getCommit() ? " commit" : " abort");
+                    default -> " " + attempt;
+                };
+    }
+
+    /** The first attempt has the name of its transaction, such as {@code T1}, and the second is {@code T1.2}. */
+    public static String nameOfAttempt(String transaction, int earlierAttempts) {
+        return earlierAttempts == 0 ? transaction : transaction + "." + (earlierAttempts + 1);
+    }
+
     /** The request that {@code message} is or carries. */
     public static Optional<TxnRequest> requestIn(com.google.protobuf.Message message) {
         if (message instanceof ShardRequest request) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
@@ -16,11 +17,13 @@ import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.service.Application;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.service.StateReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Creates servers of the key-value store from the implementations under test. They report each applied entry. */
@@ -60,8 +63,20 @@ public final class KvHarness {
                     implementations.raft(), KvServiceGrpc.SERVICE_NAME, report, probe::afterChange);
             ReplicatedService service = implementations.service().create(raft, members, store, options);
             probe.service = service;
+            showStore(implementations, () -> service.state());
             return new KvServer(service);
         };
+    }
+
+    /** Lets pages show the values in {@code state}, which belongs to the server that is booting. */
+    public static void showStore(Implementations implementations, Supplier<StateReader> state) {
+        CreatedObjects.add(new ShownState.OfStore(state, (view, key) -> {
+            // not the server's own store, which may have a cache
+            Application<KvCommand> store = implementations.kvStore().create(KvLimits.DEFAULT);
+            store.stateReplaced(view);
+            return store.execute(KvCommands.command(Operation.GET, key, ByteString.EMPTY), new ReadOnlyState(view))
+                    .reply();
+        }));
     }
 
     /**

@@ -383,7 +383,7 @@ final class GroupMember implements Raft {
                 commitIndex,
                 lastApplied,
                 snapshotIndex,
-                Lists.transform(log, entry -> new Scripted.Entry(entry.term(), entry.text())));
+                Lists.transform(log, entry -> new Scripted.Entry(entry.term(), entry.text(), entry.bytes())));
     }
 
     ProposalTracker proposals() {

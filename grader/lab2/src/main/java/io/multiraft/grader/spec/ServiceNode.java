@@ -9,6 +9,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -81,8 +82,16 @@ final class ServiceNode implements Node {
     void send(ServiceRequest request) {
         request.recordSent(member, simulation.nowMicros());
         long number = ++requestCount;
-        simulation.recordScripted(() -> new Scripted.Request(request, clientOf(request), request.text()));
         LoggedCommand command = request.command();
+        simulation.recordScripted(() -> new Scripted.Request(
+                request,
+                clientOf(request),
+                request.text(),
+                KvRequest.newBuilder()
+                        .setClientId(command.clientId())
+                        .setSequence(command.sequence())
+                        .setCommand(command.command())
+                        .build()));
         ByteString encoded = command.command().toByteString();
         Consumer<Outcome> onOutcome = outcome -> {
             simulation.addToHash(number);

@@ -9,6 +9,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
@@ -97,6 +98,7 @@ public final class ConfigHarness {
             probe.service = implementations
                     .service()
                     .create(raft, members, reportsEachChange ? reporter : probe.application, options);
+            CreatedObjects.add(new ShownState.OfConfigs(() -> probe.service.state(), probe::query));
             return new ConfigServer(probe.service, nBuckets);
         };
     }

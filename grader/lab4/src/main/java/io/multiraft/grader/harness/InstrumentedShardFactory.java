@@ -86,10 +86,14 @@ final class InstrumentedShardFactory implements ShardFactory {
         report.accept(new NodeEffect.Report(KvHarness.STATE, hash, index));
     }
 
+    /** The replicated state of the server, which must have started. */
+    StateReader state() {
+        return member.service.state();
+    }
+
     /** Registers {@link WrittenRecords#TASK}. Call this after the server has started. */
     void registerTask(Services services) {
-        services.handleTask(
-                WrittenRecords.TASK, (ignored, reply) -> reply.send(records.findIn(member.service.state())));
+        services.handleTask(WrittenRecords.TASK, (ignored, reply) -> reply.send(records.findIn(state())));
     }
 
     /** Reports each write that the store executes. */

@@ -57,6 +57,7 @@ public record ShardHarness(
             return (context, services) -> {
                 server.start(data.observeServer(context), services);
                 shard.registerTask(services);
+                KvHarness.showStore(implementations, shard::state);
             };
         };
     }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
@@ -81,6 +82,7 @@ final class GroupUnderTest {
             Node server = new ShardServer(layers, GID, addresses(), List.of(ScriptedConfigServer.ADDRESS), options);
             return (context, services) -> {
                 server.start(context, services);
+                KvHarness.showStore(implementations, () -> new ScriptedState(replica.image()));
                 simulation.recordScripted(() -> new Scripted.RaftLayer(replica::shownState));
             };
         }

@@ -15,7 +15,7 @@ import java.util.List;
 
 /** A config server that replies to queries immediately. */
 final class ScriptedConfigServer implements Observer {
-    static final Address ADDRESS = new Address("c1");
+    static final Address ADDRESS = new Address("cfg1");
     private static final long REPLY_MICROS = 300;
 
     private final Simulation simulation;
@@ -28,6 +28,7 @@ final class ScriptedConfigServer implements Observer {
         this.simulation = simulation;
         this.endpoint = simulation.addScriptedPeer(ADDRESS);
         this.history = history;
+        endpoint.seedLinksWith("c1");
         simulation.addObserver(this);
     }
 

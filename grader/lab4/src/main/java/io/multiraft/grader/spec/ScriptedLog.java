@@ -57,7 +57,7 @@ final class ScriptedLog {
     }
 
     List<Scripted.Entry> shownEntries() {
-        return Lists.transform(entries, entry -> new Scripted.Entry(entry.term(), entry.text()));
+        return Lists.transform(entries, entry -> new Scripted.Entry(entry.term(), entry.text(), entry.command()));
     }
 
     long lastIndex() {

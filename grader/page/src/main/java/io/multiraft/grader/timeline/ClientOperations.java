@@ -9,8 +9,8 @@ import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
-import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Operation;
@@ -43,6 +43,19 @@ final class ClientOperations {
     /** Maps the identity of a call or a {@link CommandId} to the position of its operation in {@link #operations}. */
     private final Map<Object, Integer> positions = new HashMap<>();
 
+    /** The command of each operation in the notation of findings, by the event of its call. */
+    private final Map<Integer, String> notations = new HashMap<>();
+
+    private final RunNames names;
+
+    ClientOperations(RunNames names) {
+        this.names = names;
+    }
+
+    private String notationOf(Operation operation) {
+        return notations.getOrDefault(operation.from(), operation.text());
+    }
+
     List<Operation> operations() {
         return operations;
     }
@@ -50,18 +63,11 @@ final class ClientOperations {
     /** A client under test reports that a command begins or ends. */
     void observe(int event, int lane, ClientEvent clientEvent) {
         if (clientEvent instanceof ClientEvent.Called called) {
-            begin(identityOf(called), lane, describe(called), event);
+            notations.put(event, FieldText.of(called.command()));
+            begin(identityOf(called), lane, names.describe(called), event);
         } else if (clientEvent instanceof ClientEvent.Returned returned) {
             end(identityOf(returned.call()), ResultText.of(returned.result()).shown(), event);
         }
-    }
-
-    /** The command, with its result if it has returned. */
-    static String describe(ClientEvent clientEvent) {
-        return clientEvent instanceof ClientEvent.Returned returned
-                ? describe(returned.call()) + " -> "
-                        + ResultText.of(returned.result()).shown()
-                : FieldText.of(((ClientEvent.Called) clientEvent).command(), Language.current());
     }
 
     /** Identifies a call by its event object, because two calls can have the same command. */
@@ -78,16 +84,17 @@ final class ClientOperations {
             CommandId key = commandId(lane, request);
             boolean isDuplicate = positions.containsKey(key);
             if (!isDuplicate || operations.get(positions.get(key)).to() != null) {
-                String text = FieldText.of(message, Language.current());
+                String text = names.command(message);
+                notations.put(event, FieldText.of(message));
                 begin(key, lane, isDuplicate ? Text.format("page.sent-again", text) : text, event);
             }
         }
     }
 
     /** A client that is scripted by the test receives the reply to {@code request}. */
-    void observeReply(int event, int lane, Message request, Message reply) {
+    void observeReply(int event, int lane, Message request, Message reply, String words) {
         if (!RETRIED_ERRORS.contains(String.valueOf(field(reply, "error")))) {
-            end(commandId(lane, request), FieldText.of(reply, Language.current()), event);
+            end(commandId(lane, request), words, event);
         }
     }
 
@@ -133,7 +140,7 @@ final class ClientOperations {
                 .flatMap(value -> stringsIn(value.contains("\"") ? value : '"' + value + '"'))
                 .collect(Collectors.toSet());
         ToLongFunction<Operation> matchCount =
-                each -> stringsIn(each.text()).filter(named::contains).count();
+                each -> stringsIn(notationOf(each)).filter(named::contains).count();
         long maxMatches =
                 Math.max(1, operations.stream().mapToLong(matchCount).max().orElse(0));
         return Lists.reverse(operations).stream()
@@ -166,20 +173,20 @@ final class ClientOperations {
 
     /** The last write to the key of {@code later} that had returned when it was called. */
     Optional<Operation> lastWriteBefore(Operation later) {
-        Optional<String> key = stringsIn(later.text()).findFirst();
+        Optional<String> key = stringsIn(notationOf(later)).findFirst();
         return operations.stream()
                 .filter(each -> each.to() != null
                         && each.to() < later.from()
-                        && !each.text().contains("GET"))
-                .filter(each -> stringsIn(each.text()).findFirst().equals(key))
+                        && !notationOf(each).contains("GET"))
+                .filter(each -> stringsIn(notationOf(each)).findFirst().equals(key))
                 .max(Comparator.comparing(Operation::to));
     }
 
     Optional<Operation> lastRead(String key) {
         return operations.stream()
                 .filter(each -> each.to() != null
-                        && each.text().contains("GET")
-                        && stringsIn(each.text()).anyMatch(key::equals))
+                        && notationOf(each).contains("GET")
+                        && stringsIn(notationOf(each)).anyMatch(key::equals))
                 .max(Comparator.comparing(Operation::to));
     }
 

@@ -248,11 +248,12 @@ final class ExplainingEvents {
         }
     }
 
-    /** Adds the restarts of the named servers between the first and the last key event. */
+    /** Adds the restarts of the named servers, and in a script their compactions, between the first and the last key event. */
     private void addRestarts() {
         for (int i = found.first(); i < found.last(); i++) {
             Event event = events.get(i);
-            if (event.kind.equals("start") && event.cause != null && namedLanes.contains(event.lane)) {
+            if (((event.kind.equals("start") && event.cause != null) || (event.hasMark("compact") && isScripted()))
+                    && namedLanes.contains(event.lane)) {
                 found.add(i);
             }
         }

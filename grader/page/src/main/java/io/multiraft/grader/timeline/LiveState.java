@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.subject.RunNames;
+import io.multiraft.grader.subject.ServerFacts.Change;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.shard.rpc.BucketState;
@@ -13,10 +18,23 @@ import java.util.Optional;
 /** What the failure page knows about servers, for a run that is still going on. It keeps no events. */
 public final class LiveState {
     private final Map<SimNode, NodeState> nodes = new HashMap<>();
+    private final RunNames names;
 
-    /** Notes that a node has handled an event. Returns what it did, in the reader's language. */
-    public List<String> update(SimNode node, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
-        NodeState state = nodes.computeIfAbsent(node, NodeState::new);
+    /** What an event has done: to Raft and the adopted configuration, to the status of buckets, and to the data. */
+    public record Changes(List<Change> protocol, List<Change> buckets, List<Change> data) {}
+
+    public LiveState(RunNames names) {
+        this.names = names;
+    }
+
+    private NodeState stateOf(SimNode node) {
+        return nodes.computeIfAbsent(node, any -> new NodeState(node, names));
+    }
+
+    /** Notes that a node has handled an event. */
+    public Changes update(SimNode node, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
+        NodeState state = stateOf(node);
+        List<BucketState> buckets = bucketsOf(node);
         Timeline.Event event = new Timeline.Event();
         event.kind = "message";
         if (cause instanceof NodeEvent.Start) {
@@ -24,7 +42,18 @@ public final class LiveState {
             state.onStart();
         }
         state.observe(event, cause, effects, nowMicros);
-        return event.marks.stream().map(Timeline.Mark::text).toList();
+        int ofProtocol = event.marks.size();
+        state.readFacts(event, effects);
+        List<Change> all = Lists.transform(event.marks, mark -> new Change(mark.kind(), mark.text()));
+        return new Changes(
+                all.subList(0, ofProtocol),
+                BucketChanges.between(buckets, bucketsOf(node)),
+                all.subList(ofProtocol, all.size()));
+    }
+
+    /** Notes that a test plays the Raft of {@code node}. */
+    public void follow(SimNode node, Scripted.RaftLayer raft) {
+        stateOf(node).follow(raft);
     }
 
     /** The role, the term, the log and so on, after the node's last event; nothing for a client. */
@@ -32,10 +61,24 @@ public final class LiveState {
         return nodes.containsKey(node) ? nodes.get(node).current() : Map.of();
     }
 
+    public long lastAppliedBy(SimNode node) {
+        return stateOf(node).lastApplied();
+    }
+
+    /** Names a command in the log of {@code node}. */
+    public String nameOf(SimNode node, ByteString command) {
+        return stateOf(node).nameOf(command);
+    }
+
+    /** Asks a copy of a restarted server of lab 1 whether it would vote again. If so, its vote is no longer shown. */
+    public Optional<Change> checkVote(SimNode node) {
+        return stateOf(node).checkVote().map(text -> new Change("truncate", text));
+    }
+
     /** The buckets of a server of lab 4; none for other nodes. */
     public List<BucketState> bucketsOf(SimNode node) {
-        return Optional.ofNullable(nodes.get(node))
-                .flatMap(NodeState::shardStatus)
+        return stateOf(node)
+                .shardStatus()
                 .map(status -> status.getBucketsList())
                 .orElse(List.of());
     }

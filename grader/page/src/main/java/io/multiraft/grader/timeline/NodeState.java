@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.RaftStatusTask;
+import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.text.Language;
+import io.multiraft.grader.subject.MessageLabels;
+import io.multiraft.grader.subject.RunNames;
+import io.multiraft.grader.subject.ServerFacts;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.host.rpc.ServerRole;
@@ -15,20 +20,21 @@ import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.LogEntry;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
-import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.storage.MemoryStorage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What is known about the state of a server: what it says itself ({@code status()}), and what its messages reveal.
@@ -38,13 +44,9 @@ final class NodeState {
     private static final long NO_ID = -1;
     private static final NodeEvent STATUS_TASK = new NodeEvent.Task(NO_ID, RaftStatusTask.NAME, ByteString.EMPTY);
 
-    private static final NodeEvent SHARD_STATUS_REQUEST = new NodeEvent.Request(
-            NO_ID,
-            new Address("grader"),
-            ShardKvServiceGrpc.getStatusMethod().getFullMethodName(),
-            StatusRequest.getDefaultInstance().toByteString());
-
     private final SimNode node;
+    private final RunNames names;
+    private final ReplicatedState replicated;
     private final ObservedLog log = new ObservedLog();
 
     /** The state as last written to the events, so that each event carries only what has changed. */
@@ -53,7 +55,8 @@ final class NodeState {
     /** The last status; the default instance after a start, null if the node does not report one. */
     private StatusReply status = StatusReply.getDefaultInstance();
 
-    private io.multiraft.shard.rpc.StatusReply shardStatus;
+    /** The last index of the log before the latest start. */
+    private long lastIndexBeforeStart;
 
     /** Null unless the test plays the Raft of this server. */
     private ScriptedRaftState scriptedRaft;
@@ -63,7 +66,9 @@ final class NodeState {
     private String votedFor;
     private long voteTerm;
 
-    NodeState(SimNode node) {
+    NodeState(SimNode node, RunNames names) {
+        this.names = names;
+        this.replicated = new ReplicatedState(node, names);
         this.node = node;
     }
 
@@ -77,31 +82,41 @@ final class NodeState {
         return Optional.ofNullable(scriptedRaft);
     }
 
-    void follow(ScriptedRaftState raft) {
-        scriptedRaft = raft;
+    /** A test of lab 2 knows the commands in each entry; in lab 4, the code under test has encoded them. */
+    void follow(Scripted.RaftLayer raft) {
+        scriptedRaft = new ScriptedRaftState(
+                raft.current(),
+                entry -> shardStatus().isPresent()
+                        ? nameOf(entry.bytes())
+                        : entry.command().shown());
     }
 
     /** The status of the buckets; empty if this is not a server of lab 4. */
     Optional<io.multiraft.shard.rpc.StatusReply> shardStatus() {
-        return Optional.ofNullable(shardStatus);
+        return replicated.status();
     }
 
     /** Whether the node reports a status, as all servers do. */
     boolean isServer() {
-        return status != null || shardStatus != null || scriptedRaft != null;
+        return status != null || shardStatus().isPresent() || scriptedRaft != null;
     }
 
     /** The node has started, and has lost everything that was not on its disk. */
     void onStart() {
+        lastIndexBeforeStart = status == null ? 0 : status.getLastIndex();
         status = StatusReply.getDefaultInstance();
         leaderTerm = 0;
         log.doubt();
     }
 
-    /** Updates the state, and adds to {@code event} what has changed. */
-    void update(Event event, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
-        observe(event, cause, effects, nowMicros);
-        addChangedState(event);
+    /** Marks {@code event}, which has been {@linkplain #observe observed}, with the changes of the replicated state. */
+    void readFacts(Event event, List<NodeEffect> effects) {
+        replicated.readFacts(event, status == null && effects.stream().anyMatch(NodeEffect.Write.class::isInstance));
+    }
+
+    /** Names a command in the log of this server. */
+    String nameOf(ByteString command) {
+        return names.entry(command, shardStatus().isPresent());
     }
 
     /** Updates the state, and marks {@code event} with what the node has done. */
@@ -136,18 +151,20 @@ final class NodeState {
         describeAppliedEntries(event, effects);
         scriptedRaft().ifPresent(raft -> raft.update(event));
         boolean mayChangeBuckets = cause instanceof NodeEvent.Start
-                || (status == null && shardStatus != null)
+                || (status == null && shardStatus().isPresent())
                 || effects.stream()
                         .anyMatch(each -> each instanceof NodeEffect.Applied || each instanceof NodeEffect.Report);
         if (mayChangeBuckets) {
-            queryShardStatus(event, nowMicros);
+            replicated.queryStatus(event, nowMicros);
         }
     }
 
     /** The whole state, with the keys of {@link Event#state}. */
     Map<String, Object> current() {
         addChangedState(new Event());
-        return new TreeMap<>(reportedState);
+        Map<String, Object> state = new TreeMap<>(Maps.filterValues(reportedState, Objects::nonNull));
+        scriptedRaft().map(ScriptedRaftState::state).ifPresent(state::putAll);
+        return state;
     }
 
     // ---- what the server says about itself ------------------------------------------------------------------------
@@ -163,26 +180,6 @@ final class NodeState {
             return null; // a client, or code under test that throws: the status is not known
         }
         return null;
-    }
-
-    private void queryShardStatus(Event event, long nowMicros) {
-        io.multiraft.shard.rpc.StatusReply before = shardStatus;
-        try {
-            for (NodeEffect effect : node.query(SHARD_STATUS_REQUEST, nowMicros)) {
-                if (effect instanceof NodeEffect.Reply reply) {
-                    shardStatus = io.multiraft.shard.rpc.StatusReply.parseFrom(reply.payload());
-                }
-            }
-        } catch (InvalidProtocolBufferException | RuntimeException | StackOverflowError e) {
-            shardStatus = null;
-        }
-        if (shardStatus == null) {
-            return;
-        }
-        long version = shardStatus.getConfigVersion();
-        if (version != (before == null ? 0 : before.getConfigVersion())) {
-            event.markTerm("config", Text.format("page.adopts-configuration", version), version);
-        }
     }
 
     // ---- what its messages reveal ---------------------------------------------------------------------------------
@@ -219,6 +216,46 @@ final class NodeState {
         votedFor = candidate;
     }
 
+    /** See {@link LiveState#checkVote}. */
+    Optional<String> checkVote() {
+        if (status == null || votedFor == null || voteTerm != status.getTerm()) {
+            return Optional.empty();
+        }
+        String rival = Stream.of("n1", "n2", "n3")
+                .filter(name -> !name.equals(votedFor) && !name.equals(node.toString()))
+                .findFirst()
+                .orElseThrow();
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setTerm(voteTerm)
+                .setCandidate(rival)
+                .setLastLogTerm(voteTerm)
+                .setLastLogIndex(status.getLastIndex() + 1)
+                .build();
+        return ServerFacts.attempt(() -> copyGrants(request))
+                .filter(isGranted -> isGranted)
+                .map(any -> {
+                    String words = Text.format("page.forgets-vote", voteTerm, votedFor);
+                    vote(0, null);
+                    return words;
+                });
+    }
+
+    private boolean copyGrants(RequestVoteRequest request) {
+        NodeRuntime copy = new NodeRuntime(
+                node.address(), node.nodeFactory(), new MemoryStorage(node.currentImage()), node.randomForCopy(0));
+        copy.deliver(new NodeEvent.Start(), 0);
+        String method = RaftServiceGrpc.getRequestVoteMethod().getFullMethodName();
+        return copy
+                .deliver(
+                        new NodeEvent.Request(1, new Address(request.getCandidate()), method, request.toByteString()),
+                        0)
+                .stream()
+                .anyMatch(effect -> effect instanceof NodeEffect.Reply reply
+                        && CommandText.parse(RequestVoteReply.parser(), reply.payload())
+                                .filter(RequestVoteReply::getVoteGranted)
+                                .isPresent());
+    }
+
     private void observeReply(Event event, NodeEvent.Request cause, ByteString reply) {
         try {
             if (cause.method().endsWith("/RequestVote")) {
@@ -229,20 +266,39 @@ final class NodeState {
                     vote(term, candidate);
                     event.markTerm("vote", Text.format("page.votes", candidate, term), term);
                 } else {
-                    event.markTerm("refusal", Text.format("page.refuses-vote", candidate, term), term);
+                    event.markTerm("refusal", describeRefusal(request).shown(), term);
                 }
             } else if (cause.method().endsWith("/AppendEntries")) {
                 AppendEntriesRequest request = AppendEntriesRequest.parseFrom(cause.payload());
-                if (AppendEntriesReply.parseFrom(reply).getSuccess()) {
+                AppendEntriesReply result = AppendEntriesReply.parseFrom(reply);
+                if (result.getSuccess()) {
                     describeConflict(event, request);
                     log.addConfirmed(request);
                 } else {
-                    event.mark("refusal", Text.format("page.replies-false", cause.from()));
+                    event.mark(
+                            "refusal",
+                            Text.format("page.replies-false", cause.from(), MessageLabels.reasonOf(request, result)));
                 }
             }
         } catch (InvalidProtocolBufferException e) {
             event.mark("refusal", Text.format("page.invalid-reply"));
         }
+    }
+
+    /** A refused vote, with the rule of Figure 2 that explains it, if one does. */
+    private Text describeRefusal(RequestVoteRequest request) {
+        Text refusal = Text.of("page.refuses-vote", request.getCandidate(), request.getTerm());
+        Long lastTerm = status == null ? null : log.termAt(status.getLastIndex());
+        if (status != null && status.getTerm() > request.getTerm()) {
+            return Text.of("page.has-newer-term", refusal, status.getTerm());
+        } else if (votedFor != null && voteTerm == request.getTerm() && !votedFor.equals(request.getCandidate())) {
+            return Text.of("page.has-voted", refusal, votedFor);
+        }
+        boolean isLogNewer = lastTerm != null
+                && (lastTerm == request.getLastLogTerm()
+                        ? status.getLastIndex() > request.getLastLogIndex()
+                        : lastTerm > request.getLastLogTerm());
+        return isLogNewer ? Text.of("page.has-newer-log", refusal) : refusal;
     }
 
     private void describeConflict(Event event, AppendEntriesRequest request) {
@@ -282,7 +338,7 @@ final class NodeState {
     }
 
     private void observeProposal(Event event, ByteString command, ByteString result) {
-        String name = CommandText.of(command, Language.current());
+        String name = TxnText.value(Optional.of(command)).shown();
         Optional<RaftHarness.ProposedEntry> accepted =
                 result.size() == 2 * Long.BYTES ? RaftHarness.decodeProposedEntry(result) : Optional.empty();
         if (accepted.isPresent()) {
@@ -330,7 +386,19 @@ final class NodeState {
 
     private void describeLogChanges(Event event, StatusReply before) {
         long last = status.getLastIndex();
-        if (last < before.getLastIndex()) {
+        if (event.kind.equals("start") && last < lastIndexBeforeStart) {
+            event.markEntries(
+                    "truncate",
+                    Text.format("page.loses-entries", entries(last + 1, lastIndexBeforeStart)),
+                    last + 1,
+                    lastIndexBeforeStart);
+        } else if (event.kind.equals("start") && last > lastIndexBeforeStart && lastIndexBeforeStart > 0) {
+            event.markEntries(
+                    "truncate",
+                    Text.format("page.regains-entries", entries(lastIndexBeforeStart + 1, last)),
+                    lastIndexBeforeStart + 1,
+                    last);
+        } else if (last < before.getLastIndex()) {
             event.markEntries(
                     "truncate",
                     Text.format("page.removes", entries(last + 1, before.getLastIndex())),
@@ -357,29 +425,33 @@ final class NodeState {
         return first == last ? Text.format("page.entry", first) : Text.format("page.entries", first, last);
     }
 
-    private static void describeAppliedEntries(Event event, List<NodeEffect> effects) {
-        List<Long> indices = effects.stream()
+    private void describeAppliedEntries(Event event, List<NodeEffect> effects) {
+        List<NodeEffect.Applied> applied = effects.stream()
                 .filter(NodeEffect.Applied.class::isInstance)
-                .map(effect -> ((NodeEffect.Applied) effect).index())
+                .map(NodeEffect.Applied.class::cast)
                 .toList();
-        if (!indices.isEmpty()) {
-            long first = indices.get(0);
-            long last = indices.get(indices.size() - 1);
+        if (!applied.isEmpty()) {
+            long first = applied.get(0).index();
+            long last = applied.get(applied.size() - 1).index();
+            String words = applied.size() == 1
+                    ? Text.format("subject.entry", first, nameOf(applied.get(0).command()))
+                    : entries(first, last);
             event.markEntries(
-                    "apply",
-                    Text.format("page.applies", entries(first, last)),
-                    Math.min(first, last),
-                    Math.max(first, last));
+                    "apply", Text.format("page.applies", words), Math.min(first, last), Math.max(first, last));
         }
     }
 
     // ---- state for the page ---------------------------------------------------------------------------------------
 
-    private void addChangedState(Event event) {
+    /** Adds to {@code event} the parts of the state that have changed since the last call. */
+    void addChangedState(Event event) {
         if (status != null) {
             set(event, "role", status.getRole().name().toLowerCase(Locale.ROOT));
             set(event, "currentTerm", status.getTerm());
-            set(event, "votedFor", voteTerm == status.getTerm() ? votedFor : Text.format("page.no-known-vote"));
+            set(
+                    event,
+                    "votedFor",
+                    votedFor != null && voteTerm == status.getTerm() ? votedFor : Text.format("page.ui.no-known-vote"));
             set(event, "leader", status.getLeader().isEmpty() ? Text.format("page.ui.unknown") : status.getLeader());
             set(event, "commitIndex", status.getCommitIndex());
             set(event, "lastApplied", status.getLastApplied());
@@ -388,25 +460,12 @@ final class NodeState {
             reportedState.keySet().forEach(key -> event.state.put(key, null));
             reportedState.clear();
         }
-        if (shardStatus != null) {
-            set(event, "configuration", shardStatus.getConfigVersion());
-            set(event, "buckets", bucketText());
-        }
+        replicated.forEachPart((key, value) -> set(event, key, value));
     }
 
     private String logText() {
         String compacted = status.getFirstIndex() > 1 ? Text.format("page.compacted", status.getFirstIndex() - 1) : "";
         return compacted + log.text(status.getFirstIndex(), status.getLastIndex());
-    }
-
-    private Map<String, String> bucketText() {
-        Map<String, String> text = new TreeMap<>();
-        for (BucketState bucket : shardStatus.getBucketsList()) {
-            text.put(
-                    String.valueOf(bucket.getBucket()),
-                    Text.format("page.bucket-status", bucket.getStatus(), bucket.getVersion()));
-        }
-        return text;
     }
 
     private void set(Event event, String key, Object value) {

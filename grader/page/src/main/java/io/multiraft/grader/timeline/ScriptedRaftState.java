@@ -8,6 +8,7 @@ import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -22,17 +23,24 @@ final class ScriptedRaftState {
     record ShownEntry(long index, String term, String command) {}
 
     private final Supplier<Scripted.RaftState> current;
+    private final Function<Scripted.Entry, String> nameOf;
     private final Map<String, Object> reported = new HashMap<>();
     private Scripted.RaftState before;
     private int lastIndex;
 
-    ScriptedRaftState(Supplier<Scripted.RaftState> current) {
+    ScriptedRaftState(Supplier<Scripted.RaftState> current, Function<Scripted.Entry, String> nameOf) {
+        this.nameOf = nameOf;
         this.current = current;
     }
 
     /** Must also be called before each event, because the servers of a group may share their log. */
     void rememberLog() {
         lastIndex = current.get().log().size();
+    }
+
+    /** The whole state, with the keys of {@link Event#state}. */
+    Map<String, Object> state() {
+        return reported;
     }
 
     long lastApplied() {
@@ -71,12 +79,10 @@ final class ScriptedRaftState {
                 });
     }
 
-    private static ShownEntry entry(Scripted.RaftState state, long index) {
+    private ShownEntry entry(Scripted.RaftState state, long index) {
         Scripted.Entry entry = state.log().get((int) index - 1);
         return new ShownEntry(
-                index,
-                Long.toString(entry.term()),
-                Ascii.truncate(entry.command().shown(), MAX_COMMAND_LENGTH, "…"));
+                index, Long.toString(entry.term()), Ascii.truncate(nameOf.apply(entry), MAX_COMMAND_LENGTH, "…"));
     }
 
     private void describeChanges(Event event, Scripted.RaftState now) {
@@ -106,7 +112,7 @@ final class ScriptedRaftState {
         }
     }
 
-    private static String entries(Scripted.RaftState state, long first, long last) {
+    private String entries(Scripted.RaftState state, long first, long last) {
         if (first != last || first < 1 || last > state.log().size()) {
             return NodeState.entries(first, last);
         }

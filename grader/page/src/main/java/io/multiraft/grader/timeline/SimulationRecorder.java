@@ -18,16 +18,21 @@ import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.subject.Label;
+import io.multiraft.grader.subject.MessageLabels;
+import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.shard.rpc.ShardRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -88,6 +92,8 @@ final class SimulationRecorder implements RunRecorder {
     /** For each node, the index of its lane. */
     private final Map<Address, Integer> laneNumbers = new LinkedHashMap<>();
 
+    private final RunNames names = new RunNames();
+    private final MessageLabels labels = new MessageLabels(names);
     private final EventList events;
     private final MessageList messages;
 
@@ -95,7 +101,7 @@ final class SimulationRecorder implements RunRecorder {
     private final UnsentMessages unsentMessages;
 
     private final FaultRecorder faults;
-    private final ClientOperations operations = new ClientOperations();
+    private final ClientOperations operations = new ClientOperations(names);
     private final BucketChanges bucketChanges = new BucketChanges();
     private final ScriptedLogs scriptedLogs = new ScriptedLogs();
 
@@ -123,16 +129,20 @@ final class SimulationRecorder implements RunRecorder {
     private final List<String> printsBeforeStart = new ArrayList<>();
 
     private final ScriptedRequests scriptedRequests;
+    private final TransactionCauses transactions;
     private final StorageDescription storage = new StorageDescription();
     private final VariableChanges variables = new VariableChanges();
-    private final Function<List<Object>, Map<String, String>> readVariables;
 
-    SimulationRecorder(Simulation simulation, Function<List<Object>, Map<String, String>> readVariables) {
-        this.readVariables = readVariables;
+    /** Fields and the replicated state are read from the event with this number on, because that is slow. */
+    private final long detailsFromEvent;
+
+    SimulationRecorder(Simulation simulation, long detailsFromEvent) {
+        this.detailsFromEvent = detailsFromEvent;
         this.simulation = simulation;
         this.events = new EventList(simulation);
         this.messages = new MessageList(simulation);
         this.unsentMessages = new UnsentMessages(events);
+        this.transactions = new TransactionCauses(names, events.all());
         this.faults = new FaultRecorder(events);
         this.scriptedRequests = new ScriptedRequests(events, messages.all(), operations, this::lane);
     }
@@ -174,7 +184,7 @@ final class SimulationRecorder implements RunRecorder {
         event.prints.addAll(printsBeforeStart);
         printsBeforeStart.clear();
         faults.onNodeStarted(lane);
-        nodeStates.computeIfAbsent(lane, key -> new NodeState(node)).onStart();
+        nodeStates.computeIfAbsent(lane, key -> new NodeState(node, names)).onStart();
     }
 
     private void recordHandledMessage(int lane, Message message) {
@@ -193,10 +203,14 @@ final class SimulationRecorder implements RunRecorder {
         int eventIndex = events.current();
         Event event = events.get(eventIndex);
         effects.forEach(effect -> recordEffect(node, lane, eventIndex, effect));
-        variables.record(event, readVariables.apply(node.objectsUnderTest()));
+        variables.record(event, variablesOf(node));
         nodeInProgress = null;
         NodeState state = nodeStates.get(lane);
-        state.update(event, nodeEventInProgress, effects, simulation.nowMicros());
+        state.observe(event, nodeEventInProgress, effects, simulation.nowMicros());
+        if (simulation.eventCount() >= detailsFromEvent) {
+            state.readFacts(event, effects);
+        }
+        state.addChangedState(event);
         state.shardStatus()
                 .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
     }
@@ -205,15 +219,20 @@ final class SimulationRecorder implements RunRecorder {
     public void onScripted(SimNode node, Scripted action) {
         int lane = lane(node.address());
         if (action instanceof Scripted.RaftLayer raft) {
-            nodeStates.get(lane).follow(new ScriptedRaftState(raft.current()));
+            nodeStates.get(lane).follow(raft);
         } else if (action instanceof Scripted.Records records) {
             storage.addKeysOfTest(records.keyPart());
         } else if (action instanceof Scripted.Request request) {
             recordStateSoFar(node);
+            names.observe(new Address(request.client()), request.content());
             scriptedRequests.request(lane, request);
         } else if (action instanceof Scripted.Result result) {
             scriptedRequests.result(result);
         }
+    }
+
+    private Map<String, String> variablesOf(SimNode node) {
+        return simulation.eventCount() >= detailsFromEvent ? Variables.of(node.objectsUnderTest()) : Map.of();
     }
 
     /** Ends the current event of {@code node} in the middle of its handler. */
@@ -221,7 +240,7 @@ final class SimulationRecorder implements RunRecorder {
         int lane = lane(node.address());
         Event event = events.get(events.lastOf(lane).orElseThrow());
         nodeStates.get(lane).scriptedRaft().ifPresent(raft -> raft.update(event));
-        variables.record(event, readVariables.apply(node.objectsUnderTest()));
+        variables.record(event, variablesOf(node));
     }
 
     /** The changes of buckets since the previous call, for example "group 1 freezes buckets 2, 3". */
@@ -252,9 +271,8 @@ final class SimulationRecorder implements RunRecorder {
         } else if (effect instanceof NodeEffect.Reply reply) {
             unsentMessages.add(lane, eventIndex, reply);
         } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent clientEvent) {
-            event.mark(
-                    clientEvent instanceof ClientEvent.Called ? "call" : "result",
-                    ClientOperations.describe(clientEvent));
+            event.mark(clientEvent instanceof ClientEvent.Called ? "call" : "result", names.describe(clientEvent));
+            names.observe(node.address(), clientEvent);
             operations.observe(eventIndex, lane, clientEvent);
         }
     }
@@ -267,6 +285,7 @@ final class SimulationRecorder implements RunRecorder {
      */
     @Override
     public void onSend(Message message) {
+        labels.observe(message);
         int from = lane(message.from());
         boolean isScripted = simulation.isScripted(message.from());
         SentMessage sent = new SentMessage();
@@ -305,7 +324,24 @@ final class SimulationRecorder implements RunRecorder {
         if (isScripted && !message.isReply()) {
             content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
+        if (content.orElse(null) instanceof KvReply reply
+                && sent.sendingEventIndex != null
+                && protocol.parse(message.method(), false, message.request().payload())
+                                .orElse(null)
+                        instanceof ShardRequest request) {
+            transactions.observe(sent.sendingEventIndex, request, reply);
+        }
         messages.add(message, sent);
+        name(message, sent);
+    }
+
+    private void name(Message message, SentMessage sent) {
+        if (!MessageLabels.isOfRaft(message)) {
+            Label label = labels.of(message);
+            sent.label = label.words();
+            sent.topic = label.topic();
+            sent.refusal = label.refusal();
+        }
         protocol.transactionIn(message).ifPresent(request -> {
             sent.method = request.getType().name();
             sent.text = sent.text.substring(message.isReply() ? 0 : sent.method.length());
@@ -327,7 +363,12 @@ final class SimulationRecorder implements RunRecorder {
                     protocol.parse(message.method(), false, message.request().payload());
             Optional<com.google.protobuf.Message> reply = protocol.parse(message.method(), true, message.payload());
             if (request.isPresent() && reply.isPresent()) {
-                operations.observeReply(events.current(), lane, request.get(), reply.get());
+                operations.observeReply(
+                        events.current(),
+                        lane,
+                        request.get(),
+                        reply.get(),
+                        labels.of(message).words());
             }
         }
     }
@@ -429,10 +470,12 @@ final class SimulationRecorder implements RunRecorder {
                 Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
         Finding finding =
                 thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
+        Set<Integer> found = new TreeSet<>(transactions.mark(finding));
         if (!eventsOfNonLinearizableOperation.isEmpty()) {
-            return eventsOfNonLinearizableOperation;
+            found.addAll(eventsOfNonLinearizableOperation);
+            return List.copyOf(found);
         }
-        Set<Integer> found = new TreeSet<>(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
+        found.addAll(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
                 .find(noticed, operations, this::eventsWithNumber));
         List<Timeline.Operation> named = scriptedRequests.namedIn(finding.facts()).stream()
                 .map(operations::get)

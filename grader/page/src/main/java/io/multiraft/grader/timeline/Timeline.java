@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
+import io.multiraft.grader.subject.Label;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,6 +116,10 @@ public record Timeline(
         /** The same for the {@link Variables} of the code under test; null for a row that no longer exists. */
         public Map<String, String> variables = new LinkedHashMap<>();
 
+        boolean hasMark(String markKind) {
+            return marks.stream().anyMatch(mark -> mark.kind().equals(markKind));
+        }
+
         void mark(String markKind, String text) {
             marks.add(new Mark(markKind, text, 0, 0, 0, List.of()));
         }
@@ -150,6 +155,15 @@ public record Timeline(
         public long sent;
         /** The content in the notation of the trace. */
         public String text;
+        /** What it carries, in the terms of its lab; null for a message of Raft, whose {@link #text} says that. */
+        public String label;
+
+        /** What a {@link Label} says about its topic; null without a label. */
+        public String topic;
+
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public boolean refusal;
+
         /** The fields by name. */
         public Map<String, String> fields;
         /** The events in which it was handled; several if it was duplicated. */

@@ -41,6 +41,7 @@ public final class TimelinePage {
             "messages.js",
             "labels.js",
             "log-cell.js",
+            "notation.js",
             "run.js",
             "causes.js",
             "rows.js",
@@ -144,7 +145,7 @@ public final class TimelinePage {
         Map<String, String> content = new LinkedHashMap<>();
         content.put("title", escape(heading.title() + (heading.property() == null ? "" : ": " + heading.property())));
         content.put("language", Language.current().tag());
-        content.put("style", resource("theme.css") + resource("page.css"));
+        content.put("style", resource("theme.css") + resource("diagram.css") + resource("page.css"));
         content.put("heading", embeddable(heading));
         content.put("timeline", timelineJson);
         content.put("script", script());

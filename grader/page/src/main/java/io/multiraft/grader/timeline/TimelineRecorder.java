@@ -39,6 +39,9 @@ public final class TimelineRecorder implements RunRecorder {
     /** Whether the test has last called the code directly, and not in a simulation. */
     private boolean isDirect = true;
 
+    /** What the code prints while its state is read does not belong to the run. */
+    private boolean isInspecting;
+
     /** Creates a recorder. {@code trace} receives the lines of the trace. */
     public TimelineRecorder(RunRecorder trace) {
         this.trace = trace;
@@ -50,10 +53,6 @@ public final class TimelineRecorder implements RunRecorder {
     public TimelineRecorder withVariablesFrom(long event) {
         variablesFromEvent = event;
         return this;
-    }
-
-    private Map<String, String> readVariables(List<Object> objects, long event) {
-        return event >= variablesFromEvent ? Variables.of(objects) : Map.of();
     }
 
     @Override
@@ -84,7 +83,7 @@ public final class TimelineRecorder implements RunRecorder {
     public void onStart(Simulation simulation) {
         simulationCount++;
         traceChars = 0;
-        lastSimulation = new SimulationRecorder(simulation, objects -> readVariables(objects, simulation.eventCount()));
+        lastSimulation = new SimulationRecorder(simulation, variablesFromEvent);
         isDirect = false;
     }
 
@@ -95,7 +94,9 @@ public final class TimelineRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
-        if (isDirect && line.kind().equals("prints")) {
+        if (isInspecting) {
+            return;
+        } else if (isDirect && line.kind().equals("prints")) {
             directCalls.printed(line.detail());
             return;
         }
@@ -116,7 +117,9 @@ public final class TimelineRecorder implements RunRecorder {
         if (!isComplete()) {
             return;
         }
+        isInspecting = true;
         lastSimulation.afterHandler(node, effects);
+        isInspecting = false;
         for (Text change : lastSimulation.takeBucketChanges()) {
             trace.record(new TraceRecord(
                     lastLine.timeMicros(), lastLine.event(), node.address().text(), "buckets", change.toString()));

@@ -8,9 +8,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.config.Config;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +43,7 @@ public final class Variables {
     /** The last elements are not shown if it takes more steps than this to reach them. */
     private static final int MAX_SKIPPED = 2_000;
 
+    private static final Pattern SETTINGS = Pattern.compile("(Options|Limits)$");
     private static final String MORE = "…";
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -78,7 +82,7 @@ public final class Variables {
         Variables variables = new Variables(isShown);
         List<Object> roots = objects.stream().filter(variables::isOwn).toList();
         roots.forEach(root -> variables.names.put(root, nameOf(root.getClass())));
-        roots.forEach(root -> variables.addFields(nameOf(root.getClass()), root, 0));
+        roots.forEach(root -> variables.addFields(nameOf(root.getClass()), root, 0, /* isFixed= */ true));
         return variables.rows;
     }
 
@@ -114,12 +118,23 @@ public final class Variables {
         }
     }
 
-    private void addFields(String name, Object object, int depth) {
-        forEachField(object, (field, value) -> add(name + "." + field.getName(), value, field, depth + 1));
+    /** An object {@code isFixed} if only final fields lead to it. Constants within it are left out. */
+    private void addFields(String name, Object object, int depth, boolean isFixed) {
+        forEachField(
+                object,
+                (field, value) -> add(
+                        name + "." + field.getName(),
+                        value,
+                        field,
+                        depth + 1,
+                        isFixed && Modifier.isFinal(field.getModifiers())));
     }
 
-    private void add(String name, Object value, Field field, int depth) {
-        if (rows.size() > MAX_ROWS || isCollaborator(value, field)) {
+    private void add(String name, Object value, Field field, int depth, boolean isFixed) {
+        if (rows.size() > MAX_ROWS
+                || isCollaborator(value, field)
+                || isSetting(field)
+                || (isFixed && isImmutable(value, field))) {
             return;
         }
         Collection<?> elements = value == null || value instanceof byte[]
@@ -130,7 +145,7 @@ public final class Variables {
                     || FIELDS.get(value.getClass()).isEmpty()) {
                 put(name, nameOf(value.getClass()));
             }
-            addFields(name, value, depth);
+            addFields(name, value, depth, isFixed);
         } else if (elements.isEmpty()
                 || (!(value instanceof Map)
                         && LibraryValues.isScalar(elements.iterator().next()))) {
@@ -148,6 +163,21 @@ public final class Variables {
                     },
                     () -> put(name + "[" + MORE + "]", MORE));
         }
+    }
+
+    /** Options and limits never change during a run. */
+    private static boolean isSetting(Field field) {
+        return isGivenRecord(field.getType())
+                && SETTINGS.matcher(field.getType().getName()).find();
+    }
+
+    /** Whether nothing within the value of {@code field} can change. */
+    private boolean isImmutable(Object value, Field field) {
+        return field.getType().isPrimitive()
+                || List.of(Duration.class, Address.class, RaftConfig.class).contains(field.getType())
+                || (isOwn(value)
+                        && value.getClass().getSuperclass() == Object.class
+                        && FIELDS.get(value.getClass()).isEmpty());
     }
 
     /** Whether the field only connects the object to another layer or to the framework, such as its context. */
@@ -218,7 +248,7 @@ public final class Variables {
         } else if (isOwn(value) || isGivenRecord(value.getClass())) {
             int start = line.append(nameOf(value.getClass())).append('{').length();
             forEachField(value, (inner, content) -> {
-                if (!isCollaborator(content, inner)) {
+                if (!isCollaborator(content, inner) && !isSetting(inner)) {
                     append(separated(line, start).append(inner.getName()).append('='), content, inner, depth + 1);
                 }
             });

@@ -3,14 +3,15 @@
 
 import { html } from './elements.js';
 import { say } from './messages.js';
-import { parseLog } from './log-cell.js';
+import { legend } from './notation.js';
+import { parseLog, progressOf } from './log-cell.js';
 
 /** @typedef {{name: string, type: string, value: string | number}} Argument */
 /** @typedef {{name: string, words: string}} Value */
 /** @typedef {{failed: boolean, property?: string, meaning?: string, facts?: string, title: string, story?: string[], evidence?: {arguments: Argument[], values: Value[], rules: string[]}}} Heading */
 /** @typedef {{from: number, to: number, term: string}} Segment */
 /** @typedef {{index: number, term: string, command: string}} Entry */
-/** @typedef {{lane: number, segments: Segment[], commitIndex: number}} Log */
+/** @typedef {{lane: number, segments: Segment[], commitIndex: number, lastApplied?: number}} Log */
 /** @typedef {{event: number, bucket: number, gid: number, status: string, version: number}} BucketChange */
 /**
  * @typedef {object} RunData
@@ -52,8 +53,8 @@ function logsAfter(run, heading, index) {
   const group = (run.lanes.find((lane) => servers.includes(lane.name)) ?? run.lanes[run.events[index].lane ?? 0])?.group;
   return run.orderedLanes().flatMap((lane) => {
     const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
-    const { log, commitIndex = 0 } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
-    return typeof log === 'string' ? [{ lane, segments: parseLog(log), commitIndex }] : [];
+    const { log, commitIndex = 0, lastApplied } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
+    return typeof log === 'string' ? [{ lane, segments: parseLog(log), commitIndex, lastApplied }] : [];
   });
 }
 
@@ -94,12 +95,12 @@ export function logComparison(run, heading, index) {
   const cell = (/** @type {Log} */ log, /** @type {number} */ at) => {
     const term = termAt(log, at);
     if (term === undefined) return html('td', { class: !isScripted(log) && at > lastIndex(log) && logs.some((other) => at <= other.commitIndex) ? 'missing' : '' });
-    const classes = ['entry', term === '?' ? 'unknown' : differs(at) ? 'differs' : '', at <= log.commitIndex ? 'committed' : ''];
+    const classes = ['entry', term === '?' ? 'unknown' : differs(at) ? 'differs' : '', isScripted(log) ? '' : progressOf(at, log)];
     return html('td', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, term);
   };
   const head = html('tr', {}, html('th', {}, say('index')), ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))), html('th', {}, say('last-index')));
   const rows = logs.map((log) => html('tr', {}, html('th', {}, run.lanes[log.lane].name + (isScripted(log) ? '*' : '')), ...indices.map((at) => cell(log, at)), html('th', {}, isScripted(log) ? '' : String(lastIndex(log)))));
-  return html('section', { class: 'evidence logs' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('logs-legend')), logs.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined);
+  return html('section', { class: 'evidence logs' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', { class: 'legend' }, legend(['log']).slice(1)), html('p', {}, say('logs-legend')), logs.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined);
 }
 
 /**
@@ -156,23 +157,22 @@ export function scriptedLogs(run, heading, index) {
   const states = run.orderedLanes().flatMap((lane) => {
     const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
     const state = last === undefined ? {} : run.stateAfter(last);
-    const { entries = [], lastApplied = 0, lastIndex: end = 0 } = state;
+    const { entries = [], lastIndex: end = 0 } = state;
     const earlier = run.eventsOfLane[lane].filter((event) => event < index).flatMap((event) => run.events[event].state?.entries ?? []);
     const replaced = earlier.filter((old) => old.index > end || entries.some((entry) => entry.index === old.index && entry.term !== old.term));
-    return entries.length ? [{ name: run.lanes[lane].name, entries, replaced, lastApplied }] : [];
+    return entries.length ? [{ name: run.lanes[lane].name, entries, replaced, state }] : [];
   });
   if (!states.length) return undefined;
   const keyOf = (/** @type {Entry} */ entry) => `${entry.index}@${entry.term}`;
   const entries = [...new Map(states.flatMap((state) => [...state.replaced, ...state.entries]).map((entry) => [keyOf(entry), entry])).values()].sort((a, b) => a.index - b.index);
   const rows = entries.map((entry) => {
-    const cells = states.map(({ entries: own, replaced, lastApplied }) => {
-      if (replaced.some((each) => keyOf(each) === keyOf(entry))) return html('td', { class: 'named' }, '✗');
+    const cells = states.map(({ entries: own, replaced, state }) => {
+      if (replaced.some((each) => keyOf(each) === keyOf(entry))) return html('td', { class: 'named' }, `${entry.term}✗`);
       const has = entry.index < own[0].index || own.some((each) => keyOf(each) === keyOf(entry));
-      return html('td', {}, !has ? '' : entry.index <= lastApplied ? '●' : '○');
+      return html('td', {}, has ? html('div', { class: `entry ${progressOf(entry.index, state)}`, style: `--term:${Number(entry.term) % 8}` }, entry.term) : '');
     });
-    const term = html('td', { class: 'entry', style: `--term:${Number(entry.term) % 8}` }, entry.term);
-    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), term, html('td', { class: 'command', title: entry.command }, html('div', {}, entry.command)), ...cells);
+    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), html('td', { class: 'command', title: entry.command }, html('div', {}, entry.command)), ...cells);
   });
-  const head = html('tr', {}, ...[say('index'), say('term'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)));
-  return html('section', { class: 'evidence entries' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', {}, say('entries-legend')));
+  const head = html('tr', {}, ...[say('index'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)));
+  return html('section', { class: 'evidence entries' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', { class: 'legend' }, legend(['log']).slice(1), say('entries-legend')));
 }

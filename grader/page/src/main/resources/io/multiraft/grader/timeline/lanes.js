@@ -22,10 +22,11 @@ export class Lanes {
    * @param header shows the names of the lanes
    * @param scroller scrolls the diagram
    * @param actions `select(event)`, `open(fold)` and `toggle(lane)`
+   * @param sizes other values for `rowHeight`, `timeWidth`, `networkWidth` and `share`
    */
-  constructor(run, rows, chain, header, scroller, actions) {
+  constructor(run, rows, chain, header, scroller, actions, sizes = {}) {
     Object.assign(this, { run, rows, chain, header, scroller, actions });
-    this.rowHeight = 26;
+    Object.assign(this, { rowHeight: 26, timeWidth: TIME_WIDTH, networkWidth: NETWORK_WIDTH, share: SHARE_OF_LANES }, sizes);
     this.selected = undefined;
     this.matches = new Set();
     this.buckets = [];
@@ -54,8 +55,8 @@ export class Lanes {
     this.groups = [...new Set(this.run.bucketChanges.map((change) => change.gid))].sort((a, b) => a - b);
     const bucketWidth = this.buckets.length * (this.groups.length * BUCKET_STRIP_WIDTH + 14);
     this.lanesEnd = this.width - bucketWidth;
-    const left = TIME_WIDTH + NETWORK_WIDTH;
-    this.laneWidth = Math.min(90, ((this.lanesEnd - left) * SHARE_OF_LANES) / Math.max(1, this.order.length));
+    const left = this.timeWidth + this.networkWidth;
+    this.laneWidth = Math.min(90, ((this.lanesEnd - left) * this.share) / Math.max(1, this.order.length));
     this.labelX = left + this.order.length * this.laneWidth + 10;
     this.x = new Map(this.order.map((lane, position) => [lane, left + (position + 0.5) * this.laneWidth]));
     this.spacer.style.height = `${this.rows.rows.length * this.rowHeight + 40}px`;
@@ -148,7 +149,7 @@ export class Lanes {
   #drawRowBackgrounds() {
     const classOf = (row) => {
       if (row.event === undefined) return 'folded';
-      return row.event === this.selected ? 'selected' : this.run.events[row.event].kind;
+      return row.event === this.selected ? 'selected' : (this.run.events[row.event].shade ?? this.run.events[row.event].kind);
     };
     return this.#visibleRows()
       .filter(([row]) => ['folded', 'selected', 'end'].includes(classOf(row)))
@@ -209,7 +210,7 @@ export class Lanes {
       const to = band.to === undefined ? this.rows.rows.length : this.rows.rowOf[band.to];
       const isNetwork = band.lane === undefined;
       if (to < this.first || from > this.last || (!isNetwork && !this.x.has(band.lane))) return [];
-      const x = isNetwork ? TIME_WIDTH + 4 : this.x.get(band.lane) - 9;
+      const x = isNetwork ? this.timeWidth + 4 : this.x.get(band.lane) - 9;
       const y = Math.max(-20, this.y(from));
       const height = Math.min(this.height + 20, this.y(to)) - y;
       if (height <= 0) return [];
@@ -318,7 +319,7 @@ export class Lanes {
   }
 
   #drawEvent(index, event, y, time) {
-    const x = event.lane === undefined ? TIME_WIDTH + 9 : this.x.get(event.lane);
+    const x = event.lane === undefined ? this.timeWidth + 9 : this.x.get(event.lane);
     const kind = event.marks?.[0]?.kind ?? event.kind;
     const classes = ['event', event.kind, kind];
     if (this.#isDimmed(index)) classes.push('dimmed');

@@ -41,3 +41,13 @@ export function logCell(index, term, marks) {
   const classes = ['cell', ...(term === '?' ? ['unknown'] : []), ...marks];
   return html('span', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, html('small', {}, String(index)), term);
 }
+
+/**
+ * How far a server has got with an entry, as a CSS class.
+ *
+ * @param {number} index
+ * @param {{commitIndex?: number, lastApplied?: number}} server
+ */
+export function progressOf(index, { commitIndex = 0, lastApplied = 0 }) {
+  return index <= lastApplied ? 'applied' : index <= commitIndex ? 'committed' : 'appended';
+}

@@ -7,6 +7,7 @@ import { html } from './elements.js';
 import { bucketOwners, bucketsOfFinding, logComparison, scriptedLogs } from './evidence.js';
 import { Lanes } from './lanes.js';
 import { say } from './messages.js';
+import { legend } from './notation.js';
 import { LEVELS, Rows } from './rows.js';
 import { Run } from './run.js';
 import { Search } from './search.js';
@@ -24,6 +25,7 @@ const readJson = (id) => JSON.parse(byId(id).textContent);
 const heading = readJson('heading-data');
 const run = new Run(readJson('timeline'));
 const chain = explanation(run);
+const causes = run.keyEvents.filter((index) => run.events[index].marks?.[0].kind === 'cause');
 const hasDiagram = run.events.some((event) => event.kind !== 'end' && event.kind !== 'direct');
 const rows = new Rows(run, chain);
 const search = new Search(run);
@@ -75,11 +77,11 @@ function find(step) {
 function markedEvents() {
   const end = run.events.at(-1);
   if (end?.kind !== 'end') return undefined;
-  const links = run.keyEvents.map((index) => {
+  const links = (causes.length ? [...new Set([...causes, violation()])] : run.keyEvents).map((index) => {
     const title = run.outcome(index) || run.trigger(index);
-    return html('button', { class: index === end.cause || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
+    return html('button', { class: index === end.cause || causes.includes(index) || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
   });
-  if (end.cause !== undefined) return links;
+  if (end.cause !== undefined || causes.length) return links;
   return [...links, html('span', { class: 'remark' }, say(links.length ? 'no-cause' : 'no-events'))];
 }
 
@@ -198,6 +200,7 @@ if (!hasDiagram) {
   });
   lanes.buckets = concernedBuckets();
   fillFilters();
+  byId('legend').append(...legend(['roles', 'faults', 'log', 'sessions', 'buckets', 'changes']));
   byId('level').addEventListener('change', (change) => setLevel(change.target.value));
   byId('bucket').addEventListener('change', (change) => {
     rows.bucket = change.target.value;
@@ -210,6 +213,6 @@ if (!hasDiagram) {
   document.addEventListener('keydown', onKey);
   addEventListener('hashchange', openAddress);
   byId('diagram').scrollTop = byId('diagram').scrollHeight; // if there is room, the end of the run is visible, too
-  if (!openAddress()) select(violation(), 0.6);
+  if (!openAddress()) select(causes[0] ?? violation(), causes.length ? 0.3 : 0.6);
 }
 document.body.dataset.ready = 'true';

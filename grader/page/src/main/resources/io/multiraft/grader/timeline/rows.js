@@ -7,6 +7,9 @@ const MIN_FOLD = 4;
 /** The last steps of a test are always shown, because they say what has led to the violation. */
 const LAST_STEPS = 6;
 
+/** So are the last commands that reach a group: what it owns may change between their arrival and their execution. */
+const LAST_ARRIVALS = 4;
+
 const MILESTONES = new Set(['leader', 'snapshot']);
 
 export const LEVELS = ['causes', 'changes', 'everything'];
@@ -32,6 +35,8 @@ export class Rows {
     this.chain = chain;
     this.lastSteps = new Set(run.events.flatMap((event, index) => (event.kind === 'step' ? [index] : [])).slice(-LAST_STEPS));
     this.adoptions = firstAdoptions(run);
+    const arrivals = run.events.flatMap((event, index) => (run.lanes[event.lane]?.group && run.isArrivalOfCommand(index) ? [index] : []));
+    this.arrivals = new Set(arrivals.slice(-LAST_ARRIVALS).flatMap((index) => [run.events[index].cause, index]));
     this.level = 'everything';
     this.hiddenLanes = new Set();
     this.hiddenKinds = new Set();
@@ -50,7 +55,7 @@ export class Rows {
     if (this.bucket !== '' && !this.#concernsBucket(index)) return false;
     if (this.level === 'everything' || this.chain.has(index) || (this.lastSteps.has(index) && this.run.showsSteps)) return true;
     if (this.level === 'changes') return this.run.isEventful(index);
-    return this.#isMilestone(event) || this.adoptions.has(index);
+    return this.#isMilestone(event) || this.adoptions.has(index) || this.arrivals.has(index);
   }
 
   /** Faults, elections and snapshots are shown at all levels, because they structure the run. */

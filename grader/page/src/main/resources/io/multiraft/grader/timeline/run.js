@@ -10,18 +10,15 @@ const LATE_MICROS = 60_000;
 const MINOR_MARKS = new Set(['ignored', 'compact', 'call', 'result']);
 
 /** The marks of an event are shown in this order; others come last. */
-const IMPORTANT_MARKS = ['refusal', 'bucket', 'config', 'truncate', 'restart', 'candidate', 'leader', 'vote', 'follower', 'snapshot', 'append', 'apply'];
+const IMPORTANT_MARKS = ['cause', 'refusal', 'bucket', 'config', 'truncate', 'restart', 'candidate', 'leader', 'vote', 'follower', 'snapshot', 'append', 'apply'];
 
 const RAFT_METHODS = new Set(['RequestVote', 'AppendEntries', 'InstallSnapshot']);
 const TRANSACTION_METHODS = new Set(['RUN', 'PREPARE', 'DECIDE', 'FINISH', 'FORGET', 'OTHER']);
 
 const rankOf = ({ kind }) => (IMPORTANT_MARKS.includes(kind) ? IMPORTANT_MARKS.indexOf(kind) : IMPORTANT_MARKS.length);
 
-/** The content of a message in a few words: for a client's request, the command comes first. */
-function summaryOf(message) {
-  const { command, sequence } = message?.fields ?? {};
-  return command ? say('command', { command: command.replace(/^{|}$/g, ''), sequence }) : (message?.text ?? '');
-}
+/** From lab 2 on, these marks are the bookkeeping of Raft. */
+const RAFT_MARKS = new Set(['append', 'commit', 'vote', 'term', 'apply']);
 
 const natural = new Intl.Collator('en', { numeric: true });
 
@@ -50,6 +47,7 @@ export class Run {
     });
     // if the test plays both Raft and the clients, the diagram already shows what its steps say
     this.showsSteps = !this.messages.some(Run.isCall);
+    this.hasService = this.messages.some((message) => message.topic === 'command' || message.topic === 'transaction');
     this.roles = this.lanes.map((lane, index) => this.#rolesOf(index));
   }
 
@@ -148,7 +146,8 @@ export class Run {
     if (event.message !== undefined) {
       const message = this.messages[event.message];
       if (Run.isCall(message)) return say('call-arrives', { content: message.text });
-      return `${say('message-from', { message: Run.kindOf(message), sender: this.nameOf(message.from) })} ${summaryOf(message)}`;
+      if (message.label) return say(this.#isArrival(index) ? 'from' : 'message-from', { message: message.label, sender: this.nameOf(message.from) });
+      return `${say('message-from', { message: Run.kindOf(message), sender: this.nameOf(message.from) })} ${message.text ?? ''}`;
     }
     switch (event.kind) {
       case 'timer':
@@ -158,9 +157,10 @@ export class Run {
         return !this.showsSteps && this.events[index - 1]?.kind === 'step' ? this.events[index - 1].name : say('task', { name: event.name });
       case 'send': {
         const message = this.messages[this.sentIn.get(index)[0]];
-        if (Run.isCall(message)) return say('sends', { message: message.text });
+        if (message.label && message.reply) return say('replies-to', { receiver: this.nameOf(message.to), content: message.label });
+        if (Run.isCall(message) || message.label) return say('sends', { message: message.label ?? message.text });
         const name = message.reply ? Run.kindOf(message) : event.name;
-        return `${say('sends', { message: name })} ${summaryOf(message)}`;
+        return `${say('sends', { message: name })} ${message.text ?? ''}`;
       }
       case 'call':
         return say('call');
@@ -173,11 +173,23 @@ export class Run {
 
   /** What an event did, in a few words; empty if nothing of interest. */
   outcome(index) {
-    const { marks = [], prints = [], applied = [], kind } = this.events[index];
+    const { marks = [], prints = [], kind } = this.events[index];
     const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).map((message) =>
-      say(message.reply ? 'replies-to' : 'sends-to', { message: message.method, receiver: this.nameOf(message.to), content: message.text ?? '' }),
+      say(message.reply ? 'replies-to' : 'sends-to', { message: message.label ?? message.method, receiver: this.nameOf(message.to), content: message.label ?? message.text ?? '' }),
     );
-    return [...marks.map((mark) => (mark.kind === 'apply' && applied.length === 1 && this.keyEvents.includes(index) ? mark.text + applied[0].replace(/^\d+/, '') : mark.text)), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
+    const shown = marks.filter((mark) => mark.kind !== 'commit' || !this.hasService || marks.length === 1);
+    const arrival = this.#isArrival(index) && !marks.some((mark) => mark.kind === 'cause') ? [say('call-arrives', { content: this.messages[this.events[index].message].label })] : [];
+    return [...arrival, ...shown.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
+  }
+
+  /** Whether a command of a client, or a request of a transaction, reaches a server in this event. */
+  #isArrival(index) {
+    const message = this.messages[this.events[index].message];
+    return ['command', 'transaction'].includes(message?.topic) && !message.reply;
+  }
+
+  isArrivalOfCommand(index) {
+    return this.#isArrival(index) && this.messages[this.events[index].message].topic === 'command';
   }
 
   /** The client operation that begins or ends with an event. */
@@ -193,7 +205,7 @@ export class Run {
   #advancesTransaction(index) {
     const event = this.events[index];
     const messages = [this.messages[event.message], ...this.serviceMessagesOf(index)].filter((message) => TRANSACTION_METHODS.has(message?.method));
-    return event.kind !== 'timer' && messages.length > 0 && messages.every((message) => message.text !== 'LOCKED');
+    return event.kind !== 'timer' && messages.length > 0 && messages.every((message) => !message.refusal);
   }
 
   /** Whether an event changed something, so that it is not folded. */
@@ -207,11 +219,12 @@ export class Run {
       Run.isCall(this.messages[event.message]) ||
       this.serviceMessagesOf(index).some(Run.isCall) ||
       this.#advancesTransaction(index) ||
+      this.isArrivalOfCommand(index) ||
       event.kind === 'call' ||
       event.kind === 'return' ||
       event.prints !== undefined ||
       event.discarded !== undefined ||
-      (event.marks ?? []).some((mark) => !MINOR_MARKS.has(mark.kind))
+      (event.marks ?? []).some((mark) => !MINOR_MARKS.has(mark.kind) && !(this.hasService && RAFT_MARKS.has(mark.kind) && !event.state?.entries && !this.serviceMessagesOf(index).length))
     );
   }
 

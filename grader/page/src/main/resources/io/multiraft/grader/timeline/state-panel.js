@@ -2,14 +2,16 @@
 // The details of an event: the message by its fields, what the node did, and its state with what has changed.
 
 import { html } from './elements.js';
-import { lastEntries, logCell } from './log-cell.js';
+import { lastEntries, logCell, progressOf } from './log-cell.js';
 import { roleName, say } from './messages.js';
+import { dataView } from './notation.js';
 import { Run } from './run.js';
 import { variableSection } from './variables.js';
 
 const MAX_LOG_CELLS = 14;
+const MAX_FACTS = 8;
 
-const STATE_ORDER = ['role', 'currentTerm', 'votedFor', 'leader', 'log', 'lastIndex', 'commitIndex', 'lastApplied', 'configuration', 'buckets'];
+const STATE_ORDER = ['role', 'currentTerm', 'votedFor', 'leader', 'log', 'lastIndex', 'commitIndex', 'lastApplied', 'configuration'];
 
 function list(title, lines, className = '') {
   if (!lines?.length) return undefined;
@@ -17,12 +19,12 @@ function list(title, lines, className = '') {
 }
 
 /** The last entries of a log as cells, coloured by term. */
-function logCells(text, before) {
+function logCells(text, before, server) {
   const all = lastEntries(text, MAX_LOG_CELLS);
   if (!all.length) return html('span', {}, String(text) || say('empty'));
   const old = new Map(lastEntries(before ?? '', MAX_LOG_CELLS).map(({ index, term }) => [index, term]));
   const cells = all.slice(-MAX_LOG_CELLS).map(({ index, term }) =>
-    logCell(index, term, before !== undefined && old.get(index) !== term ? ['changed'] : []),
+    logCell(index, term, [progressOf(index, server), before !== undefined && old.get(index) !== term ? 'changed' : '']),
   );
   return html('div', { class: 'log', title: String(text) }, all.length > MAX_LOG_CELLS || all[0].index > 1 ? '… ' : '', ...cells);
 }
@@ -33,13 +35,12 @@ function stateTable(run, index) {
   const hasBefore = Object.keys(before).length > 0;
   const rows = STATE_ORDER.filter((name) => name in after).flatMap((name) => {
     const value = after[name];
-    if (name === 'buckets') return bucketRows(value ?? {}, before.buckets ?? {});
     const isChanged = hasBefore && before[name] !== value;
     const words = (each) => (each === null || each === undefined ? say('unknown') : name === 'role' ? roleName(each) : String(each));
     const text = words(value);
     const content =
       name === 'log' && value !== null
-        ? logCells(value, isChanged ? before.log : undefined)
+        ? logCells(value, isChanged ? before.log : undefined, after)
         : isChanged
           ? [html('del', {}, words(before[name])), ' → ', html('ins', {}, text)]
           : text;
@@ -48,11 +49,10 @@ function stateTable(run, index) {
   return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, say('unknown'));
 }
 
-function bucketRows(buckets, before) {
-  return Object.entries(buckets).map(([bucket, status]) => {
-    const isChanged = before[bucket] !== status;
-    return html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, say('bucket', { bucket })), html('td', {}, status));
-  });
+/** The state above Raft, which is what labs 2 to 4 are about. */
+function dataSection(run, index) {
+  const content = dataView(run.stateAfter(index), run.stateBefore(index), MAX_FACTS);
+  return content.length ? html('section', { class: 'data' }, html('h3', {}, say('data', { node: run.actorOf(index) })), content) : undefined;
 }
 
 function messageSection(message) {
@@ -76,7 +76,7 @@ function sentMessages(run, index, select) {
           html('a', { href: `#event=${event}`, onclick: (click) => (click.preventDefault(), select(event)) }, ' ', copy ? say('handled-again') : say('handled-at', { time: run.timeText(run.events[event].time) })),
         )
       : [html('em', {}, ' ', message.lost ? say('not-handled', { reason: message.lost }) : say('at-end'))];
-    return html('li', {}, say(delay > 1000 ? 'message-after-sync' : 'message-to', { message: Run.kindOf(message), receiver: run.nameOf(message.to), millis: (delay / 1000).toFixed(0) }), ...fate, html('div', { class: 'content' }, message.text));
+    return html('li', {}, say(delay > 1000 ? 'message-after-sync' : 'message-to', { message: Run.kindOf(message), receiver: run.nameOf(message.to), millis: (delay / 1000).toFixed(0) }), ...fate, html('div', { class: 'content' }, message.label ?? message.text));
   });
   return html('section', {}, html('h3', {}, say('sent')), html('ul', {}, ...lines));
 }
@@ -111,16 +111,17 @@ export function showEvent(panel, run, index, select) {
   const link = (text, target) =>
     html('button', { disabled: target === undefined ? '' : undefined, onclick: () => select(target) }, text);
   panel.replaceChildren(
-    html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) || run.outcome(index) })),
+    html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: message.label ?? Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) || run.outcome(index) })),
     html('p', { class: 'when' }, say('when', { time: run.timeText(event.time), event: event.number })),
     html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before'), run.neighbour(index, -1)), link(say('next'), run.neighbour(index, 1))),
     ...[
       list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
       list('System.out', event.prints, 'prints'),
       operationSection(run, index, select),
+      dataSection(run, owner),
       message?.fields ? messageSection(message) : undefined,
       variableSection(run, owner, run.actorOf(owner)),
-      Object.keys(run.stateAfter(index)).length === 0 ? undefined : html('section', {}, html('h3', {}, say('state')), stateTable(run, index)),
+      !STATE_ORDER.some((name) => name in run.stateAfter(index)) ? undefined : html('section', {}, html('h3', {}, say('state')), stateTable(run, index)),
       list(say('applies'), event.applied),
       run.lanes[event.lane]?.role === 'server' && (event.kind === 'message' || event.kind === 'timer')
         ? (list(say('writes'), event.writes) ?? html('section', {}, html('h3', {}, say('writes')), html('p', {}, say('nothing'))))

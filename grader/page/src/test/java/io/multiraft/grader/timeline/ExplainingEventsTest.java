@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.ClientEvent;
+import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -33,7 +34,7 @@ class ExplainingEventsTest {
 
     private static List<Integer> keyEvents(Text facts, Optional<Integer> cause) {
         return new ExplainingEvents(LANES, EVENTS, List.of(), new Finding(Property.VOTE_ONCE, facts))
-                .find(cause, new ClientOperations(), number -> List.of((int) number - 100));
+                .find(cause, new ClientOperations(new RunNames()), number -> List.of((int) number - 100));
     }
 
     @Test
@@ -49,7 +50,7 @@ class ExplainingEventsTest {
 
     @Test
     void theOperationWithTheKeyAndTheTokenOfAFindingIsRelated() {
-        ClientOperations operations = new ClientOperations();
+        ClientOperations operations = new ClientOperations(new RunNames());
         List<String> tokens = List.of("1.5;", "1.50;", "2.1;");
         for (int event = 0; event < tokens.size(); event++) {
             KvCommand append = KvCommand.newBuilder()
@@ -75,7 +76,7 @@ class ExplainingEventsTest {
         Finding stall = new Finding(Property.LIVENESS, Text.of("page.ui.bucket", 0));
 
         assertThat(new ExplainingEvents(LANES, EVENTS, List.of(), stall)
-                        .find(Optional.empty(), new ClientOperations(), number -> List.of()))
+                        .find(Optional.empty(), new ClientOperations(new RunNames()), number -> List.of()))
                 .containsExactly(1, 3);
     }
 
@@ -91,7 +92,7 @@ class ExplainingEventsTest {
 
         assertThat(new ExplainingEvents(
                                 LANES, EVENTS, requests, new Finding(Property.RPC_BUDGET, Text.of("page.run-failed")))
-                        .find(Optional.empty(), new ClientOperations(), number -> List.of()))
+                        .find(Optional.empty(), new ClientOperations(new RunNames()), number -> List.of()))
                 .containsExactly(0, 2, 3);
     }
 

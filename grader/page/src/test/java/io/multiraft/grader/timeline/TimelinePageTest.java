@@ -240,7 +240,7 @@ class TimelinePageTest {
 
         assertThat(textsOf(".variables th")).isEqualTo("next|waiters[1]|id");
         assertThat(textsOf(".variables .changed td")).isEqualTo("1 → 2|<b>");
-        assertThat(textsOf(".entries td")).isEqualTo("1|x|✗|2|y|●");
+        assertThat(textsOf(".entries td")).isEqualTo("x|1✗|y|2");
         assertNothingWasLoadedOrReported();
     }
 

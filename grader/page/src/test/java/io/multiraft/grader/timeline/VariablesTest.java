@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.node.Address;
+import io.multiraft.raft.RaftOptions;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,12 +56,26 @@ class VariablesTest {
                         Map.of(7L, new Box("x")),
                         new Box(null))))
                 .containsExactly(
-                        entry("Server.term", "3"),
                         entry("Server.vote", "n2"),
                         entry("Server.acks", "[1, 2]"),
                         entry("Server.waiters", "size=1"),
                         entry("Server.waiters[7]", "Box{value=\"x\"}"),
                         entry("Server.inner.value", "null"));
+    }
+
+    private static final class Layer {
+        final int bucketCount = 2;
+        RaftOptions options = RaftOptions.DEFAULT;
+        Vote vote = new Vote(bucketCount, options);
+    }
+
+    private record Vote(long term, RaftOptions options) {}
+
+    @Test
+    void constantsAreLeftOutButFinalFieldsOfAReplaceableObjectAreNot() {
+        Layer layer = new Layer();
+
+        assertThat(read(layer)).containsExactly(entry("Layer.vote.term", Long.toString(layer.vote.term())));
     }
 
     @Test

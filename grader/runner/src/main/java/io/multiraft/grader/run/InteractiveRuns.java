@@ -5,7 +5,6 @@ import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.RunRecorder;
-import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.tests.GradingSession;
 import io.multiraft.grader.text.Text;
 import java.io.OutputStream;
@@ -55,10 +54,10 @@ public final class InteractiveRuns {
         }
     }
 
-    /** Runs a randomized test once, and returns what has ended it; empty if it has passed. */
+    /** Runs a test once, and returns what has ended it; empty if it has passed. */
     public static Optional<Throwable> follow(
-            TestMethod test, Schedule schedule, Implementations code, RunRecorder recorder) {
-        RunInput input = new RunInput.WithSchedule(schedule);
+            TestMethod test, RunInput input, Implementations code, RunRecorder recorder) {
+
         return new TestRunner(code)
                 .executeRecorded(new RunRequest.SingleRun(test, new CompiledLayers(Map.of()), input), recorder);
     }

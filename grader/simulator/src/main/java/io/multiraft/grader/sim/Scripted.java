@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.sim;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,8 +14,9 @@ public sealed interface Scripted {
      *
      * @param id identifies the request by its identity
      * @param client the name of the client's lane
+     * @param content the message that a real client would have sent
      */
-    record Request(Object id, String client, Text command) implements Scripted {}
+    record Request(Object id, String client, Text command, MessageLite content) implements Scripted {}
 
     /** The node completes the request {@code id}. */
     record Result(Object id, Text command, Text outcome) implements Scripted {}
@@ -28,6 +31,6 @@ public sealed interface Scripted {
     record RaftState(
             boolean isLeader, long term, long commitIndex, long lastApplied, long snapshotIndex, List<Entry> log) {}
 
-    /** An entry of such a log. */
-    record Entry(long term, Text command) {}
+    /** An entry of such a log, with its command in words and as bytes. */
+    record Entry(long term, Text command, ByteString bytes) {}
 }

@@ -36,6 +36,11 @@ public final class ScriptedPeer {
         return address;
     }
 
+    /** Derives the random delays of the peer's links from {@code word}, so that renaming the peer changes no run. */
+    public void seedLinksWith(String word) {
+        simulation.network().seedLinksWith(address, word);
+    }
+
     /** Passes each reply to {@code listener} when it arrives, instead of keeping it. */
     public void onReply(Consumer<Message> listener) {
         onReply = listener;

@@ -63,6 +63,7 @@ final class SimNetwork {
     private final NetworkModel base;
     private final DeliveryScheduler scheduler;
     private final Map<Address, Map<Address, LinkState>> links = new HashMap<>();
+    private final Map<Address, String> seedWords = new HashMap<>();
     private final List<MessageInterceptor> interceptors = new ArrayList<>();
     private final List<Effect.UnreliableNetwork> activeFaults = new ArrayList<>();
     private NetworkModel current;
@@ -95,7 +96,9 @@ final class SimNetwork {
         }
         LinkState state = outgoing.get(to);
         if (state == null) {
-            long linkSeed = SimRandom.mix(SimRandom.mix(SimRandom.mix(seed, 0x4C494E4B), from.text()), to.text());
+            long linkSeed = SimRandom.mix(
+                    SimRandom.mix(SimRandom.mix(seed, 0x4C494E4B), seedWords.getOrDefault(from, from.text())),
+                    seedWords.getOrDefault(to, to.text()));
             state = new LinkState(linkSeed);
             outgoing.put(to, state);
         }
@@ -183,5 +186,10 @@ final class SimNetwork {
             return random.nextLong(current.delayMinMicros(), current.slowMaxMicros() + 1);
         }
         return random.nextLong(current.delayMinMicros(), current.delayMaxMicros() + 1);
+    }
+
+    /** See {@link ScriptedPeer#seedLinksWith}. */
+    void seedLinksWith(Address node, String word) {
+        seedWords.put(node, word);
     }
 }

@@ -182,13 +182,35 @@ public final class Browser implements AutoCloseable {
 
     /** Presses a key, and waits until the page has been drawn again. */
     public void press(String key) throws IOException, InterruptedException {
+        String typed = key.equals("Enter") ? "\r" : key;
         for (String type : List.of("keyDown", "keyUp")) {
-            Map<String, Object> text = key.length() == 1 && type.equals("keyDown") ? Map.of("text", key) : Map.of();
+            Map<String, Object> text = typed.length() == 1 && type.equals("keyDown") ? Map.of("text", typed) : Map.of();
             Map<String, Object> event = new HashMap<>(text);
             event.putAll(Map.of("type", type, "key", key));
             call("Input.dispatchKeyEvent", event);
         }
         evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(() => resolve(0))))");
+    }
+
+    /** Clicks with the mouse at the centre of the first element that {@code selector} finds, whatever lies on top. */
+    public void click(String selector) throws IOException, InterruptedException {
+        JsonNode box = evaluate(
+                "document.querySelector(" + JSON.writeValueAsString(selector) + ").getBoundingClientRect().toJSON()");
+        double x = box.path("x").asDouble() + box.path("width").asDouble() / 2;
+        double y = box.path("y").asDouble() + box.path("height").asDouble() / 2;
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            call("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 1));
+        }
+    }
+
+    /** Sets the size of the page in pixels, and the user's preference for animations. */
+    public void emulate(int width, int height, boolean reducesMotion) throws IOException, InterruptedException {
+        call(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        Map<String, String> motion =
+                Map.of("name", "prefers-reduced-motion", "value", reducesMotion ? "reduce" : "no-preference");
+        call("Emulation.setEmulatedMedia", Map.of("features", List.of(motion)));
     }
 
     /** Everything that pages have written to the console, and all exceptions in their scripts. */

@@ -36,7 +36,12 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
     public static OpenRun read(Path file) {
         try {
             RunFile run = RunFile.read(file);
-            return new OpenRun(file, run, run.firstEvent().map(event -> StoredSchedule.read(scheduleBeside(file))));
+            return new OpenRun(
+                    file,
+                    run,
+                    run.firstEvent()
+                            .filter(any -> run.seededTest().isEmpty())
+                            .map(event -> StoredSchedule.read(scheduleBeside(file))));
         } catch (InvalidRunException e) {
             throw new IllegalArgumentException(Text.format("explore.at", file, e.text()), e);
         }
@@ -57,13 +62,17 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
         return new OpenRun(file, other, schedule);
     }
 
+    /** Whether saving would remove lines from the file. */
+    boolean replacesAnother() {
+        return Files.exists(file)
+                && !run.text()
+                        .startsWith(TextFile.decode(FileAccess.readBytes(file)).text());
+    }
+
     /** Writes the run. If that would remove lines from the file, keeps a copy of it, and returns the copy. */
     Optional<Path> save() {
-        Optional<Path> copy = Optional.of(file.resolveSibling(file.getFileName() + ".bak"))
-                .filter(any -> Files.exists(file)
-                        && !run.text()
-                                .startsWith(TextFile.decode(FileAccess.readBytes(file))
-                                        .text()));
+        Optional<Path> copy =
+                Optional.of(file.resolveSibling(file.getFileName() + ".bak")).filter(any -> replacesAnother());
         copy.ifPresent(backup -> FileAccess.write(backup.toAbsolutePath(), FileAccess.readBytes(file)));
         schedule.ifPresent(stored -> Json.write(scheduleBeside(file).toAbsolutePath(), stored));
         FileAccess.writeDurably(file.toAbsolutePath(), run.text());

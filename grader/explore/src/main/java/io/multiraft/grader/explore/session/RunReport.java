@@ -25,7 +25,7 @@ public record RunReport(PrintWriter out) {
                 task == null
                         ? view.system() + "  (" + view.code() + ")"
                         : task.name() + ": " + task.fault() + "\n" + task.goal());
-        printSteps(view, 0);
+        printSteps(view);
         if (view.problem() != null) {
             out.println(view.problem().heading());
             view.problem().paragraphs().forEach(new Paragraphs(out, TextReport.WIDTH)::print);
@@ -36,22 +36,32 @@ public record RunReport(PrintWriter out) {
         }
         out.println(task.verdict());
         if (task.lesson() != null) {
-            int first = Math.max(0, task.difference());
+            Difference difference = task.difference();
+            Line action = view.actions().get(difference.step());
             out.println();
-            out.println(Text.format(
-                    "explore.on-correct-system", view.actions().get(first).number()));
-            printSteps(session.compare(true), first);
+            out.println(Text.format("explore.first-difference", action.number(), action.text()));
+            printSide(Text.format("explore.ui.faulty"), difference.faulty());
+            printSide(Text.format("explore.ui.correct"), difference.correct());
+            out.println();
             out.println(task.lesson());
         }
         return task.lesson() != null;
     }
 
-    private void printSteps(RunView view, int first) {
+    private void printSide(String system, List<Difference.Row> rows) {
+        out.println("  " + system);
+        rows.forEach(row -> out.println((row.differs() ? "      * " : "        ") + row.words()));
+        if (rows.isEmpty()) {
+            out.println("        " + Text.format("explore.nothing-changes"));
+        }
+    }
+
+    private void printSteps(RunView view) {
         List<Position.Step> steps = view.position().steps();
-        for (int i = first; i < steps.size(); i++) {
+        for (int i = 0; i < steps.size(); i++) {
             Line action = view.actions().get(i);
             out.println(String.format(Locale.ROOT, "%4d  %s", action.number(), action.text()));
-            steps.get(i).effects().forEach(effect -> out.println("        " + effect));
+            steps.get(i).words().forEach(effect -> out.println("        " + effect));
         }
         out.println();
     }

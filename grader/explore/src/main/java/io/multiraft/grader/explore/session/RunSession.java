@@ -22,13 +22,13 @@ import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.RunInput;
+import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,7 @@ public final class RunSession {
     private OpenRun open;
     /** The actions after this many are undone. */
     private int count;
-    /** The answer that is being shown on the correct system. */
+    /** The answer that is being shown on both systems. */
     private Optional<Answer> compared = Optional.empty();
 
     /** {@code choice} does not matter for a puzzle. */
@@ -67,7 +67,9 @@ public final class RunSession {
         this.puzzleCode = new PuzzleCode(home);
         this.puzzles = Suppliers.memoize(() -> new Puzzles(home));
         this.forkedTest = Suppliers.memoize(() -> new TestCatalogue(home)
-                .select(List.of(first.schedule().orElseThrow().test()))
+                .select(List.of(first.schedule()
+                        .map(StoredSchedule::test)
+                        .orElseGet(() -> first.run().seededTest().orElseThrow().name())))
                 .get(0));
         replace(first);
     }
@@ -125,44 +127,60 @@ public final class RunSession {
                 position,
                 position.end() == null ? null : RunView.Problem.of(position.end(), Optional.of(step)),
                 null,
-                run.firstEvent().orElse(null),
+                run.firstEvent().map(event -> describeFork(event, position)).orElse(null),
                 start.fork() == null ? system.keyOfEachBucket() : List.of());
     }
 
+    private RunView.Fork describeFork(long event, Position position) {
+        Position.End failure =
+                position.origin() == null ? position.end() : position.origin().failure();
+        return new RunView.Fork(
+                event,
+                Text.format(
+                        "page.ui.test-and-step",
+                        forkedTest.get().shownTitle(),
+                        forkedTest.get().step()),
+                failure == null ? null : GradeReport.Failure.shownLine(failure.facts()));
+    }
+
     private Start start(RunFile run) {
-        if (open.schedule().isEmpty()) {
+        if (run.firstEvent().isEmpty()) {
             return Start.of(
                     new LayerCompiler(home).compile(choice, run.system().lab().layers()), run);
         }
         TestCase test = forkedTest.get();
-        Schedule schedule = open.schedule().get().schedule();
+        RunInput input = run.seededTest()
+                .<RunInput>map(seeded -> new RunInput.Seed(seeded.seed()))
+                .orElseGet(() ->
+                        new RunInput.WithSchedule(open.schedule().orElseThrow().schedule()));
         return new Start(
                 new Grading(home, choice, 1, 1, (completed, total, events) -> {}).classesFor(test),
                 RunFile.of(SystemKind.of(test.lab(), test.step()).orElseThrow()),
-                new Start.Fork(test.method(), schedule, run.firstEvent().orElseThrow()),
+                new Start.Fork(test.method(), input, run.firstEvent().orElseThrow()),
                 null,
                 false);
     }
 
     private RunView viewOfPuzzle(Puzzle puzzle, RunFile run, int actions) {
         Answer answer = compared.orElseGet(() -> Answer.of(puzzle, run.first(actions), puzzleCode, player));
-        Position position = compared.isEmpty()
-                ? answer.faulty()
-                : player.play(
-                        puzzleCode.correct(puzzle),
-                        run.first(Math.min(actions, answer.faulty().steps().size())));
-        Map<String, String> others = new LinkedHashMap<>();
-        puzzles.get().all().forEach(each -> others.put(each.name(), each.label().shown()));
+        RunFile shown = run.first(Math.min(actions, answer.faulty().steps().size()));
+        Position position = compared.isEmpty() ? answer.faulty() : player.play(puzzleCode.faulty(puzzle), shown);
+        SolvedPuzzles solved = new SolvedPuzzles(home, puzzleCode, player);
+        List<RunView.Choice> others = puzzles.get().all().stream()
+                .map(each -> new RunView.Choice(each.name(), each.label().shown(), solved.contains(each)))
+                .toList();
         RunView.Task task = new RunView.Task(
                 puzzle.name(),
                 puzzle.shown().fault(),
                 puzzle.harm().goal().shown(),
                 puzzle.shown().hints(),
+                List.of(),
                 position.brokenRule() == null ? null : GradeReport.Failure.shownLine(position.brokenRule()),
                 answer.verdict().shown(),
                 answer.counts() ? puzzle.ruleText().shown() : null,
-                answer.firstDifference().orElse(-1),
-                compared.isPresent(),
+                answer.counts() ? Difference.of(answer) : null,
+                compared.map(any -> player.play(puzzleCode.correct(puzzle), shown))
+                        .orElse(null),
                 others);
         SystemKind system = puzzle.setup().system();
         RunView.Problem problem = position.end() == null || position.endsWith(Cause.HARM)
@@ -199,12 +217,13 @@ public final class RunSession {
         return view();
     }
 
-    /** Shows a run that solves its puzzle on the correct system, or on the faulty one again. */
-    public RunView compare(boolean showsCorrect) {
+    /** Shows a run that solves its puzzle on both systems, at their first difference; or ends that. */
+    public RunView compare(boolean showsBoth) {
         count = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
-        compared = puzzle().filter(any -> showsCorrect)
+        compared = puzzle().filter(any -> showsBoth)
                 .map(puzzle -> Answer.of(puzzle, open.run().first(count), puzzleCode, player))
                 .filter(Answer::counts);
+        count = compared.map(answer -> Difference.of(answer).step() + 1).orElse(count);
         return view();
     }
 
@@ -219,16 +238,16 @@ public final class RunSession {
         return view();
     }
 
-    /** Continues the randomized run after another event. All actions are undone. */
+    /** Continues the test's run after another event. All actions are undone. */
     public RunView forkAt(long event) {
-        if (open.schedule().isPresent()) {
-            replace(open.with(open.run().startingLike(RunFile.fromEvent(event))));
+        if (open.run().firstEvent().isPresent()) {
+            replace(open.with(open.run().startingAfter(event)));
             count = 0;
         }
         return view();
     }
 
-    /** Continues the randomized run before its last event, and before a faulty message that only waits for a disk. */
+    /** Continues the test's run before its last event, and before a faulty message that only waits for a disk. */
     public RunView forkBeforeEnd() {
         long event = Math.max(0, forkAt(AFTER_ALL_EVENTS).position().events() - 1);
         for (long back = 1; event > 0 && back <= MAX_EVENTS_BACK && failsByItself(event); back *= 2) {
@@ -239,7 +258,14 @@ public final class RunSession {
 
     /** Like each action, {@code heal} first lets the disks sync. */
     private boolean failsByItself(long event) {
-        return view(RunFile.fromEvent(event).with("heal"), 1).problem() != null;
+        return view(open.run().first(0).startingAfter(event).with("heal"), 1).problem() != null;
+    }
+
+    /** Saves a run that has just solved its puzzle, unless that would replace another one. Says what it has done. */
+    public Text saveSolution() {
+        return open.replacesAnother()
+                ? Text.of("explore.not-replaced", open.file().getFileName())
+                : save();
     }
 
     /** Saves the run without the actions that are undone, and says where. */

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param actions all actions, also those that were undone. The steps of {@code position} belong to the first ones
  * @param problem null unless the run has ended without reaching a goal
  * @param task null unless this is a puzzle
- * @param forkEvent null unless this continues a randomized run
+ * @param fork null unless this continues the run of a test
  * @param keys for a sharded system, a key of each bucket
  */
 public record RunView(
@@ -31,7 +31,7 @@ public record RunView(
         Position position,
         Problem problem,
         Task task,
-        Long forkEvent,
+        Fork fork,
         List<String> keys) {
 
     /** Why a run has ended. The paragraphs have the labels of a report. */
@@ -72,19 +72,27 @@ public record RunView(
      *
      * @param brokenRule null until the faulty system has broken a rule
      * @param lesson null until the puzzle is solved
-     * @param difference the first action that has other effects on the correct system, counted from 0; -1 if unknown
-     * @param showsCorrect whether the position is that of the correct system
-     * @param others the puzzles that can be played, each with a label
+     * @param difference null until the puzzle is solved
+     * @param correct the same actions on the correct system; null unless both stand side by side
+     * @param controls see {@link Puzzle}
+     * @param others the puzzles that can be played
      */
     public record Task(
             String name,
             String fault,
             String goal,
             List<String> hints,
+            List<String> controls,
             String brokenRule,
             String verdict,
             String lesson,
-            int difference,
-            boolean showsCorrect,
-            Map<String, String> others) {}
+            Difference difference,
+            Position correct,
+            List<Choice> others) {}
+
+    /** A puzzle in the list. */
+    public record Choice(String name, String label, boolean solved) {}
+
+    /** The test whose run is continued after {@code event}. {@code failure} is null if it passes. */
+    public record Fork(long event, String title, String failure) {}
 }

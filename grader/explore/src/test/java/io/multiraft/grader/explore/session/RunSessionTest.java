@@ -27,6 +27,7 @@ import io.multiraft.grader.tests.RunMetrics;
 import io.multiraft.grader.tests.Trial;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -90,8 +91,8 @@ class RunSessionTest {
                             .position()
                             .steps()
                             .get(1)
-                            .effects())
-                    .contains("n1 prints: 3");
+                            .words())
+                    .contains("n1: prints 3");
         }
     }
 
@@ -116,6 +117,41 @@ class RunSessionTest {
                         .view()
                         .position())
                 .isEqualTo(position);
+    }
+
+    @Test
+    void aSolutionIsSavedUnlessItWouldReplaceAnotherRun() {
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("timeout n1\n"));
+
+        session.add(1, "settle");
+        session.saveSolution();
+        session.add(1, "heal");
+
+        assertThat(session.saveSolution().has("explore.not-replaced")).isTrue();
+        assertThat(folder.resolve("my.run")).hasContent("timeout n1\nsettle");
+    }
+
+    @Test
+    void aScriptedTestCanBeFollowedStepByStepAndTakenOver() {
+        RunSession session =
+                new RunSession(HOME, REFERENCE, PLAYER, open("from 0 acknowledgedEntriesSurviveARestart 1"));
+        List<String> offered = new ArrayList<>();
+
+        for (Position.Effect next = session.view().position().origin().next(); offered.size() < 2; ) {
+            offered.add(next.words());
+            Position.Origin origin = session.forkAt(next.event()).position().origin();
+            assertThat(origin.before()).contains(next);
+            next = origin.next();
+        }
+        RunView view = session.add(0, "timeout n1");
+        session.save();
+
+        assertThat(offered.get(0)).startsWith("n1: appends");
+        assertThat(view.position().nodes()).map(Position.Node::scripted).startsWith(false, true);
+        assertThat(new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(folder.resolve("my.run")))
+                        .view()
+                        .position())
+                .isEqualTo(view.position());
     }
 
     /** Begins the first randomized test of a step, to learn its schedule. */

@@ -61,14 +61,15 @@ public final class TxnText {
         };
     }
 
-    static Text key(ByteString key) {
+    /** Bytes as a single word: in quotes only if they need them. */
+    public static Text key(ByteString key) {
         return key.size() <= MAX_CHARACTERS && key.toStringUtf8().matches("[\\p{L}\\w:./-]+")
                 ? Text.verbatim(key.toStringUtf8())
                 : value(Optional.of(key));
     }
 
     /** Of a long value, the end is shown: that is where appends differ. */
-    static Text value(Optional<ByteString> value) {
+    public static Text value(Optional<ByteString> value) {
         if (value.isEmpty()) {
             return Text.of("txn-history.missing");
         }

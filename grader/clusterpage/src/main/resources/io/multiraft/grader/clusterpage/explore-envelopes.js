@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws each message in flight as an envelope, finds a free place for it near its link, and moves it.
+
+import { disabledIf, lineButton, menuButton } from './explore-controls.js';
+import { edgeOf } from './explore-links.js';
+import { html, say, svg } from './shared.js';
+
+/**
+ * @typedef {{topic: string, title: string, detail: string, refusal: boolean}} Label
+ * @typedef {{id: number, from: string, to: string, reply: boolean, label: Label, text: string, selector: string, held: boolean, ineffective: boolean}} Message
+ * @typedef {import('./explore-links.js').Box} Box
+ * @typedef {import('./explore-links.js').Point} Point
+ */
+
+export const FLIGHT_MILLIS = 320;
+
+/** The distance between the places that are tried, and the room that an arrow needs beside a card; in pixels. */
+const GRID = 8;
+const MARGIN = 16;
+
+const KEYS = { drop: 'x', duplicate: 'd', hold: 'o' };
+
+/** @param {boolean} isBucket */
+export function icon(isBucket) {
+  const d = isBucket ? 'M2,5h14l-2,9h-10zM4,5a5,4.5 0 0 1 10,0' : 'M1,2h16v11h-16zM1,2l8,6.5l8,-6.5';
+  return svg('svg', { class: 'icon', viewBox: '0 0 18 15', 'aria-hidden': 'true' }, svg('path', { d }));
+}
+
+/** @param {Message} message */
+export function looksOf({ label, reply, held, ineffective }) {
+  return [`about-${label.topic}`, reply && 'reply', label.refusal && 'refused', held && 'held', ineffective && 'ineffective'].filter(Boolean).join(' ');
+}
+
+/**
+ * @param {Message} message
+ * @param {(control: string) => boolean} offers
+ * @returns {HTMLElement}
+ */
+export function envelope(message, offers) {
+  const { from, to, label, text, selector, held, ineffective } = message;
+  const isBucket = label.topic === 'chunk';
+  const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), ineffective && say('ineffective')].filter(Boolean).join(' · ');
+  const button = lineButton({ label: '', line: `deliver ${selector}` }, { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) });
+  button.append(icon(isBucket), html('b', {}, label.title), isBucket ? html('small', { class: 'load' }, label.detail) : '', html('small', {}, remarks));
+  const others = Object.entries(KEYS)
+    .filter(([verb]) => offers(verb) && !(held && verb === 'hold'))
+    .map(([verb, key]) => ({ label: say(verb), line: `${verb} ${selector}`, key }));
+  return html('div', { class: `envelope ${looksOf(message)}`, 'data-selector': selector }, button, menuButton(others));
+}
+
+/**
+ * The free place that is nearest to a link, a little to the right of it and nearer to the sender; undefined if there is
+ * none.
+ *
+ * @param {{width: number, height: number}} size of the envelope
+ * @param {Box[]} ends the sender and the receiver
+ * @param {{width: number, height: number, cards: Box[], envelopes: Box[]}} stage
+ * @param {Point} [previous] where it has been so far
+ * @returns {Box | undefined}
+ */
+export function freePlace({ width, height }, [from, to], stage, previous) {
+  const avoids = (/** @type {Point} */ { x, y }, /** @type {Box[]} */ boxes, /** @type {number} */ gap) =>
+    boxes.every((box) => Math.abs(box.x - x) >= (box.width + width) / 2 + gap || Math.abs(box.y - y) >= (box.height + height) / 2 + gap);
+  const isFree = (/** @type {Point} */ point) => avoids(point, stage.cards, MARGIN) && avoids(point, stage.envelopes, 5);
+  if (previous && isFree(previous)) return { ...previous, width, height };
+  const [start, end] = [edgeOf(from, to), edgeOf(to, from)];
+  const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
+  const [dx, dy] = from === to ? [1, 0] : [(end.x - start.x) / length, (end.y - start.y) / length];
+  let [best, lowestCost] = [/** @type {Box | undefined} */ (undefined), Infinity];
+  for (let x = width / 2 + 2; x < stage.width - width / 2; x += GRID) {
+    for (let y = height / 2 + 2; y < stage.height - height / 2; y += GRID) {
+      const [along, aside] = [(x - start.x) * dx + (y - start.y) * dy, (y - start.y) * dx - (x - start.x) * dy];
+      const cost = Math.abs(along - 0.42 * length) + 2.5 * Math.abs(aside - 2) + 12 * Math.max(0, -along, along - length);
+      if (cost < lowestCost && isFree({ x, y })) [best, lowestCost] = [{ x, y, width, height }, cost];
+    }
+  }
+  return best;
+}
+
+/**
+ * Plays an animation, unless the reader prefers reduced motion. Resolves when it has ended or was cancelled.
+ *
+ * @param {Element} element
+ * @param {Keyframe[]} frames
+ * @param {KeyframeAnimationOptions} [options]
+ */
+export async function move(element, frames, options = {}) {
+  if (matchMedia('(prefers-reduced-motion)').matches || document.hidden) return;
+  await Promise.allSettled([element.animate(frames, { duration: FLIGHT_MILLIS, easing: 'ease-in-out', ...options }).finished]);
+}
+
+/**
+ * @param {Point} point
+ * @returns {{left: string, top: string}}
+ */
+export function at({ x, y }) {
+  return { left: `${x}px`, top: `${y}px` };
+}

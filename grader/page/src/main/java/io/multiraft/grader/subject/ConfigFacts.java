@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.subject;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
+import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigEncoding;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.grader.harness.CommandText;
+import io.multiraft.grader.harness.ShownState;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Lab 3: the latest configurations of a config server. */
+final class ConfigFacts {
+    private static final int VERSIONS = 3;
+    private static final int MAX_BUCKETS = 16;
+
+    private ConfigFacts() {}
+
+    /** Only versions that are not {@code known} are queried: earlier ones never change, and need step 3C. */
+    static List<Fact> read(ShownState.OfConfigs server, Map<String, Fact> known) {
+        List<Fact> facts = new ArrayList<>();
+        query(server, ConfigCommands.LATEST).ifPresent(latest -> {
+            for (long version = Math.max(1, latest.version() - VERSIONS + 1); version < latest.version(); version++) {
+                long past = version;
+                Optional.ofNullable(known.get("version:" + past))
+                        .or(() -> query(server, past).map(ConfigFacts::of))
+                        .ifPresent(facts::add);
+            }
+            facts.add(of(latest));
+        });
+        return facts;
+    }
+
+    private static Optional<Config> query(ShownState.OfConfigs server, long version) {
+        return ServerFacts.attempt(
+                () -> CommandText.parse(ConfigReply.parser(), server.query().apply(version))
+                        .filter(ConfigReply::hasConfig)
+                        .map(reply -> ConfigEncoding.decode(reply.getConfig()))
+                        .orElse(null));
+    }
+
+    /** For example {@code version 2: g1 [0, 1] g2 []}. */
+    private static Fact of(Config config) {
+        String groups = config.groups().keySet().stream()
+                .limit(MAX_BUCKETS)
+                .map(gid -> "g" + gid + " " + bucketsOf(gid, config.buckets()))
+                .collect(Collectors.joining(" "));
+        String text = Text.format(
+                "result.config", config.version(), groups.isEmpty() ? Text.format("subject.no-groups") : groups);
+        return new Fact("version", "version:" + config.version(), Fact.NO_BUCKET, text);
+    }
+
+    private static String bucketsOf(long gid, List<Long> owners) {
+        return IntStream.range(0, Math.min(owners.size(), MAX_BUCKETS))
+                .filter(bucket -> owners.get(bucket) == gid)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(",", "[", owners.size() > MAX_BUCKETS ? "…]" : "]"));
+    }
+
+    static String nameOf(ConfigCommand command) {
+        return switch (command.getCommandCase()) {
+            case JOIN -> "join " + groups(Lists.transform(command.getJoin().getGroupsList(), group -> group.getGid()));
+            case LEAVE -> "leave " + groups(command.getLeave().getGidsList());
+            case MOVE ->
+                Text.format(
+                        "page.ui.move",
+                        command.getMove().getBucket(),
+                        command.getMove().getGid());
+            case QUERY ->
+                command.getQuery().getVersion() < 0
+                        ? "query"
+                        : Text.format("subject.query", command.getQuery().getVersion());
+            case COMMAND_NOT_SET -> "?";
+        };
+    }
+
+    private static String groups(List<Long> gids) {
+        return Ascii.truncate(gids.stream().map(gid -> "g" + gid).collect(Collectors.joining(" ")), 60, "…");
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.subject;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.CommandText;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.text.Text;
+import io.multiraft.service.record.Session;
+import io.multiraft.storage.Keys;
+import io.multiraft.storage.StoredRecord;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Lab 2: sessions. Their format is the student's, so they are recognised by the numbers that clients have sent. */
+final class SessionFacts {
+    private SessionFacts() {}
+
+    /** Empty for the session of a coordinator: what matters there are locks and records. */
+    static Optional<Fact> of(StoredRecord session, int bucket, RunNames names) {
+        Optional<RunNames.Client> client = names.clients().entrySet().stream()
+                .filter(each -> namesClient(session.key(), each.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+        String owner = client.map(known -> known.name() + sequenceIn(session.value(), known))
+                .orElseGet(() -> FieldText.ofKey(session.key()));
+        String id = "session:" + bucket + ":"
+                + HexFormat.of().formatHex(session.key().toByteArray());
+        return client.filter(RunNames.Client::isCoordinator).isPresent()
+                ? Optional.empty()
+                : Optional.of(new Fact("session", id, bucket, Text.format("subject.session", owner)));
+    }
+
+    private static boolean namesClient(ByteString key, long clientId) {
+        return key.endsWith(Keys.ofLong(clientId))
+                || List.of(Long.toString(clientId), Long.toHexString(clientId))
+                        .contains(key.toStringUtf8().replaceFirst("(?s).*[/:]", ""));
+    }
+
+    /** Empty unless the record begins with a sequence number that the client can have used. */
+    private static String sequenceIn(ByteString record, RunNames.Client client) {
+        long sequence = CommandText.parse(Session.parser(), record)
+                .map(Session::getSequence)
+                .orElseGet(() -> record.size() < Long.BYTES ? 0 : Keys.toLong(record, 0));
+        return sequence > 0 && sequence <= client.sequence() ? " #" + sequence : "";
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.subject;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.CommandText;
+import io.multiraft.grader.harness.ShownState;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.service.PrefixedStorage;
+import io.multiraft.service.StateReader;
+import io.multiraft.storage.Cursor;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.MemoryStorage;
+import io.multiraft.storage.StoredRecord;
+import io.multiraft.storage.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Labs 2 and 4: the values of the keys that clients have written. The student's own store decodes them. */
+final class StoreFacts {
+    private static final String KEYSPACE = "copy";
+
+    /** A store may put a prefix of up to this length before each key. */
+    private static final int MAX_PREFIX_OF_STORE = 12;
+
+    private final ShownState.OfStore server;
+    private final RunNames names;
+    private final List<ByteString> storedKeys = new ArrayList<>();
+    private final MemoryStorage copy = new MemoryStorage(MemoryStorage.Image.EMPTY);
+
+    StoreFacts(ShownState.OfStore server, List<StoredRecord> records, RunNames names) {
+        this.server = server;
+        this.names = names;
+        for (StoredRecord record : records) {
+            if (!TxnFacts.isLockOrRecord(record.key())) {
+                storedKeys.add(record.key());
+                copy.write(Durability.RELAXED, WriteBatch.put(KEYSPACE, record.key(), record.value()));
+            }
+        }
+    }
+
+    static String describe(ByteString key, ByteString value) {
+        return RunNames.word(key) + " = " + RunNames.quoted(value);
+    }
+
+    Map<ByteString, ByteString> values(boolean hasBuckets) {
+        Map<ByteString, ByteString> values = new LinkedHashMap<>();
+        for (ByteString key : names.keys()) {
+            (hasBuckets ? findInBucket(key) : get(ByteString.EMPTY, key)).ifPresent(value -> values.put(key, value));
+        }
+        return values;
+    }
+
+    /** The student chooses the prefix of a bucket, so each one is tried that precedes the key in a record. */
+    private Optional<ByteString> findInBucket(ByteString key) {
+        return storedKeys.stream()
+                .flatMap(stored -> prefixesBefore(key, stored))
+                .distinct()
+                .flatMap(prefix -> get(prefix, key).stream())
+                .filter(value -> names.couldBeValue(key, value))
+                .findFirst();
+    }
+
+    private Stream<ByteString> prefixesBefore(ByteString key, ByteString stored) {
+        int end = stored.toString(StandardCharsets.ISO_8859_1).lastIndexOf(key.toString(StandardCharsets.ISO_8859_1));
+        return end < 0
+                        || names.keys().stream()
+                                .anyMatch(longer -> longer.size() > key.size() && stored.endsWith(longer))
+                ? Stream.empty()
+                : IntStream.rangeClosed(0, Math.min(end, MAX_PREFIX_OF_STORE))
+                        .mapToObj(length -> stored.substring(0, end - length));
+    }
+
+    private Optional<ByteString> get(ByteString prefix, ByteString key) {
+        return ServerFacts.attempt(() -> server.get().apply(new View(new PrefixedStorage(copy, KEYSPACE, prefix)), key))
+                .flatMap(reply -> CommandText.parse(KvReply.parser(), reply))
+                .filter(reply -> reply.getErrorValue() == 0)
+                .map(KvReply::getValue);
+    }
+
+    private record View(PrefixedStorage records) implements StateReader {
+        @Override
+        public Optional<ByteString> get(ByteString key) {
+            return records.get(key);
+        }
+
+        @Override
+        public Cursor scan(ByteString from, ByteString to) {
+            return records.scan(from, to);
+        }
+
+        @Override
+        public Cursor sessions(long scope, ByteString from) {
+            return MemoryStorage.Image.EMPTY.scan(KEYSPACE, from, ByteString.EMPTY);
+        }
+    }
+}

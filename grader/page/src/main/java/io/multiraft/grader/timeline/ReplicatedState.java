@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.harness.ShownState;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.subject.RunNames;
+import io.multiraft.grader.subject.ServerFacts;
+import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.Timeline.Event;
+import io.multiraft.node.Address;
+import io.multiraft.node.port.NodeEffect;
+import io.multiraft.node.port.NodeEvent;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** What is known about the layers above Raft on a server: its buckets, and the {@link Fact}s of its replicated state. */
+final class ReplicatedState {
+    private static final int MAX_CHANGES = 6;
+    private static final NodeEvent STATUS_REQUEST = new NodeEvent.Request(
+            -1,
+            new Address("grader"),
+            ShardKvServiceGrpc.getStatusMethod().getFullMethodName(),
+            StatusRequest.getDefaultInstance().toByteString());
+
+    /** A bucket as a page shows it. {@code from} is the group for whose data it waits. */
+    record ShownBucket(int bucket, String status, long version, long from, long records) {}
+
+    private final SimNode node;
+    private final ServerFacts facts;
+    private StatusReply status;
+    private List<Object> bucketsOfFacts = List.of();
+
+    ReplicatedState(SimNode node, RunNames names) {
+        this.node = node;
+        this.facts = new ServerFacts(names);
+    }
+
+    /** Empty if this is not a server of lab 4. */
+    Optional<StatusReply> status() {
+        return Optional.ofNullable(status);
+    }
+
+    void queryStatus(Event event, long nowMicros) {
+        long before = status().map(StatusReply::getConfigVersion).orElse(0L);
+        try {
+            for (NodeEffect effect : node.query(STATUS_REQUEST, nowMicros)) {
+                if (effect instanceof NodeEffect.Reply reply) {
+                    status = StatusReply.parseFrom(reply.payload());
+                }
+            }
+        } catch (InvalidProtocolBufferException | RuntimeException | StackOverflowError e) {
+            status = null;
+        }
+        status().map(StatusReply::getConfigVersion)
+                .filter(version -> version != before)
+                .ifPresent(version ->
+                        event.markTerm("config", Text.format("page.adopts-configuration", version), version));
+    }
+
+    /** Reads the replicated state if {@code event} may have changed it, and marks the event with the changes. */
+    void readFacts(Event event, boolean hasWritten) {
+        boolean isReplaced = event.kind.equals("start") || event.hasMark("snapshot");
+        // code that is graded in isolation has no objects here, and cannot be asked anything else than its run has
+        List<Object> objects = node.objectsUnderTest();
+        Optional<ShownState> shown = objects.stream()
+                .filter(ShownState.class::isInstance)
+                .map(ShownState.class::cast)
+                .findFirst();
+        if (shown.isEmpty()
+                || objects.size() == 1
+                || !(isReplaced
+                        || hasWritten
+                        || event.hasMark("apply")
+                        || facts.current().isEmpty())) {
+            return;
+        }
+        StatusReply buckets = status().orElse(StatusReply.getDefaultInstance());
+        List<Object> before = bucketsOfFacts;
+        bucketsOfFacts = buckets.getBucketsList().stream()
+                .<Object>map(each -> List.of(each.getBucket(), each.getStatus()))
+                .toList();
+        List<ServerFacts.Change> changes =
+                facts.update(shown.get(), buckets, isReplaced || !before.equals(bucketsOfFacts));
+        changes.stream().limit(MAX_CHANGES).forEach(change -> event.mark(change.kind(), change.text()));
+        if (changes.size() > MAX_CHANGES) {
+            event.mark("value", Text.format("page.more-changes", changes.size() - MAX_CHANGES));
+        }
+    }
+
+    /** Passes on each part of the state, with its key in {@link Event#state}; null for one that is not known. */
+    void forEachPart(BiConsumer<String, Object> action) {
+        action.accept("facts", facts.current().orElse(null));
+        if (status != null) {
+            action.accept("configuration", status.getConfigVersion());
+            action.accept(
+                    "buckets",
+                    status.getBucketsList().stream()
+                            .map(each -> new ShownBucket(
+                                    each.getBucket(),
+                                    Ascii.toLowerCase(each.getStatus().name()),
+                                    each.getVersion(),
+                                    each.getFromGid(),
+                                    each.getRecords()))
+                            .toList());
+        }
+    }
+}
