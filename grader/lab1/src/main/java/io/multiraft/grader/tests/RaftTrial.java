@@ -7,6 +7,7 @@ import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.OptionalStepsCases;
 import io.multiraft.grader.spec.RaftModelTest;
 import io.multiraft.grader.spec.RaftTestProfile;
@@ -22,9 +23,11 @@ public final class RaftTrial extends Trial {
     private static final Map<RaftProfile, RaftSchedules> SCHEDULES = new ConcurrentHashMap<>();
 
     private final RaftFactory raft;
+    private final RunMetrics metrics;
 
     RaftTrial(Context context) {
         super(context);
+        this.metrics = context.metrics();
         this.raft = context.implementations().raft();
     }
 
@@ -53,7 +56,11 @@ public final class RaftTrial extends Trial {
 
     /** A node under test, {@code n1}, in a group of {@code groupSize}; its peers are scripted. */
     public RaftNodeUnderTest nodeWithScriptedPeers(int groupSize) {
-        return new RaftNodeUnderTest(newSimulation(NetworkModel.IN_ORDER), raft, groupSize, isPersistenceRequired());
+        Simulation simulation = newSimulation(NetworkModel.IN_ORDER);
+        ScriptStory story = new ScriptStory();
+        simulation.addObserver(story); // before the oracles, so that it also tells the event that they reject
+        metrics.setTranscript(story.sentences());
+        return new RaftNodeUnderTest(simulation, raft, groupSize, isPersistenceRequired());
     }
 
     /** For steps 1E to 1G: {@code size} servers in a reliable network, of which the first {@code voters} are members. */

@@ -27,6 +27,8 @@ import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.StatusRequest;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +52,7 @@ public final class LostBucketScenario {
     private final Implementations implementations;
     private final Simulation simulation;
     private final long seed;
+    private final List<Text> story = new ArrayList<>();
 
     /**
      * What a leader has passed to its replicated service.
@@ -74,17 +77,30 @@ public final class LostBucketScenario {
         return simulation;
     }
 
+    /** What the test has done so far. The list grows. */
+    public List<Text> story() {
+        return Collections.unmodifiableList(story);
+    }
+
+    private void tell(Text sentence) {
+        story.add(sentence);
+        simulation.recordTestStep(sentence);
+    }
+
     /** Executes the test; throws a violation if the group executes one of the commands. */
     public void execute() {
         Config initial = Config.initial(3);
         Config owned = config(1, GroupUnderTest.GID);
         AcceptedCommands accepted = acceptCommands(List.of(initial, owned));
+
         GroupUnderTest group = boot(simulation, List.of(initial, owned, config(2, OTHER_GID)));
         Server leader = group.leader();
         leader.store().takeExecutions();
         leader.replica().takeApplied();
         group.log().append(accepted.put().command(), Optional.of(accepted.put()));
         long index = group.log().lastIndex();
+        story.add(Text.of("shard.story.bucket-lost"));
+        tell(Text.of("shard.story.put-committed", KEY, index));
         await(simulation, () -> leader.replica().appliedIndex() >= index);
 
         require(
@@ -97,6 +113,7 @@ public final class LostBucketScenario {
                         isWrongGroup(result.reply()),
                         SINGLE_OWNER,
                         () -> Text.of("shard-spec.not-rejected-after-loss", KEY, leader, index)));
+        accepted.get().ifPresent(get -> tell(Text.of("shard.story.get-executed", KEY, leader)));
         accepted.get()
                 .ifPresent(get -> require(
                         isWrongGroup(leader.replica().executeRead(get)),
@@ -161,9 +178,15 @@ public final class LostBucketScenario {
         long latest = history.size() - 1L;
         Server leader = group.leader();
         StatusRequest request = StatusRequest.getDefaultInstance();
-        boolean adopted = await(
-                world,
-                () -> leader.member() != null && leader.member().status(request).getConfigVersion() == latest);
+        boolean adopted = await(world, () -> {
+            long version = leader.member() == null
+                    ? 0
+                    : leader.member().status(request).getConfigVersion();
+            if (version > 0 && world.equals(simulation) && story.isEmpty()) {
+                tell(Text.of("shard.story.commands-arrive", KEY, leader));
+            }
+            return version == latest;
+        });
         require(
                 adopted,
                 LIVENESS,

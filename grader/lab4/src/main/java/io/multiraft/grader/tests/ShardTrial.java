@@ -26,8 +26,11 @@ public final class ShardTrial extends Trial {
 
     private final SimRandom random;
 
+    private final RunMetrics metrics;
+
     ShardTrial(Context context) {
         super(context);
+        this.metrics = context.metrics();
         random = SimRandom.of(seed(), RANDOM_STREAM);
     }
 
@@ -87,6 +90,7 @@ public final class ShardTrial extends Trial {
     public void checkCommandAfterLossOfItsBucket() {
         LostBucketScenario scenario = new LostBucketScenario(implementations(), seed());
         addSimulation(scenario.simulation());
+        metrics.setTranscript(scenario.story());
         scenario.execute();
     }
 }

@@ -45,6 +45,7 @@ final class AcknowledgementOracle extends RaftOracle {
     private final Map<Address, GrantedVote> votes = new HashMap<>();
     private final Map<Address, Long> maybeCompactedUpTo = new HashMap<>();
 
+    private final Map<Address, Long> compactedUpTo = new HashMap<>();
     private final Set<Address> crashedSinceAcknowledgement = new HashSet<>();
 
     private int confirmationCount;
@@ -74,6 +75,9 @@ final class AcknowledgementOracle extends RaftOracle {
 
     @Override
     void onReport(SimNode node, String kind, long number, Object detail) {
+        if (kind.equals("compacted")) {
+            compactedUpTo.merge(node.address(), number, Math::max);
+        }
         // a compaction just before a crash can be on the disk although it was never reported
         if (kind.equals("compacted") || kind.equals("installed") || kind.equals("booted")) {
             maybeCompactedUpTo.merge(node.address(), number, Math::max);
@@ -104,15 +108,26 @@ final class AcknowledgementOracle extends RaftOracle {
         Violation.require(
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
-                () -> Text.of(
-                        "raft.candidate-lacks-entry",
-                        message.from(),
-                        request.getTerm(),
-                        entry(request.getLastLogIndex(), request.getLastLogTerm()),
-                        acknowledged.term(),
-                        acknowledged.leader(),
-                        entry(acknowledged.index(), acknowledged.entryTerm()),
-                        acknowledged.reply().sentEvent()));
+                () -> Text.sentences(
+                        Text.of(
+                                "raft.candidate-lacks-entry",
+                                message.from(),
+                                request.getTerm(),
+                                entry(request.getLastLogIndex(), request.getLastLogTerm()),
+                                acknowledged.term(),
+                                acknowledged.leader(),
+                                entry(acknowledged.index(), acknowledged.entryTerm()),
+                                acknowledged.reply().sentEvent()),
+                        restartOf(
+                                message.from(),
+                                request.getLastLogIndex() >= acknowledged.index() && request.getLastLogTerm() > 0)));
+    }
+
+    /** Empty unless {@code server} has restarted since its acknowledgement. */
+    private Text restartOf(Address server, boolean hasConflictingEntry) {
+        return crashedSinceAcknowledgement.contains(server)
+                ? Text.of(hasConflictingEntry ? "raft.removed-entry-is-back" : "raft.restarted-since", server)
+                : Text.EMPTY;
     }
 
     @Override
@@ -154,7 +169,10 @@ final class AcknowledgementOracle extends RaftOracle {
         Address follower = message.from();
         Text wrongRequest =
                 Text.of("raft.wrong-prev-term", request.getLeader(), term, index, prevTerm, entryTerm, follower);
-        Violation.require(entryTerm == prevTerm, Property.LOG_MATCHING, () -> wrongRequest);
+        Violation.require(
+                entryTerm == prevTerm,
+                Property.LOG_MATCHING,
+                () -> Text.sentences(wrongRequest, compactionOf(message.to(), index)));
         Message reply = acknowledged.reply();
         Text facts = Text.of(
                 "raft.rejects-confirmed-entry",
@@ -165,7 +183,18 @@ final class AcknowledgementOracle extends RaftOracle {
                 term,
                 reply.methodName(),
                 reply.sentEvent());
-        throw new Violation(Property.DURABILITY, facts);
+
+        throw new Violation(
+                Property.DURABILITY,
+                Text.sentences(
+                        facts, restartOf(follower, /* hasConflictingEntry= */ false), compactionOf(follower, index)));
+    }
+
+    /** Empty unless {@code index} is that of the last entry that {@code server} has compacted. */
+    private Text compactionOf(Address server, long index) {
+        return compactedUpTo.getOrDefault(server, -1L) == index
+                ? Text.of("raft.last-compacted-entry", server, index)
+                : Text.EMPTY;
     }
 
     @Override

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests;
+
+import com.google.common.collect.ForwardingList;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.port.NodeEffect;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.RequestVoteReply;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Lists what has happened to a server with scripted peers, for the report of a failure. */
+final class ScriptStory implements Observer {
+    private static final int MAX_EVENTS = 7;
+
+    /** The latest of each of these stays in the story, however long ago it was. */
+    private static final List<String> TURNING_POINTS =
+            List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs");
+
+    private final List<Text> sentences = new ArrayList<>();
+    private final Set<Text> repeatable = new HashSet<>();
+    private boolean isShortened;
+
+    /** A view that changes as the run goes on. */
+    List<Text> sentences() {
+        return new ForwardingList<>() {
+            @Override
+            protected List<Text> delegate() {
+                Text remark = Text.of(
+                        RandomSteps.REMARK, Text.of(isShortened ? "raft.story.shortened" : "raft.story.notation"));
+                return sentences.isEmpty()
+                        ? List.of()
+                        : Stream.concat(sentences.stream(), Stream.of(remark)).toList();
+            }
+        };
+    }
+
+    private void add(Text sentence) {
+        sentences.add(sentence);
+        if (sentences.size() > MAX_EVENTS) {
+            isShortened = true;
+            sentences.remove(IntStream.range(0, sentences.size())
+                    .filter(this::isDispensable)
+                    .findFirst()
+                    .orElseThrow());
+        }
+    }
+
+    private boolean isDispensable(int position) {
+        String key = sentences.get(position).key();
+        return !TURNING_POINTS.contains(key)
+                || sentences.stream().skip(position + 1L).anyMatch(later -> later.has(key));
+    }
+
+    /** Requests go to several peers, and are sent again. */
+    private void addOnce(Text sentence) {
+        if (repeatable.add(sentence)) {
+            add(sentence);
+        }
+    }
+
+    @Override
+    public void onBoot(SimNode node) {
+        if (node.incarnation() > 1 && !sentences.isEmpty()) {
+            repeatable.clear();
+            add(Text.of("raft.story.restarts", node.address()));
+        }
+    }
+
+    @Override
+    public void onEffect(SimNode node, NodeEffect effect) {
+        if (effect instanceof NodeEffect.Report report
+                && List.of("compacted", "installed").contains(report.kind())) {
+            add(Text.of(
+                    report.kind().equals("compacted") ? "raft.story.compacts" : "raft.story.installs",
+                    node.address(),
+                    report.number()));
+        } else if (effect instanceof NodeEffect.Applied applied) {
+            sentences.remove(Text.of("raft.story.applies", node.address(), applied.index() - 1));
+            add(Text.of("raft.story.applies", node.address(), applied.index()));
+        }
+    }
+
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply()) {
+            describeReply(message).ifPresent(this::add);
+        } else if (message.methodName().equals("RequestVote")) {
+            RequestVoteRequest request = message.parse(RequestVoteRequest.parser());
+            addOnce(Text.of(
+                    "raft.story.campaigns",
+                    message.from(),
+                    request.getTerm(),
+                    request.getLastLogIndex() + "@" + request.getLastLogTerm()));
+        } else if (message.methodName().equals("AppendEntries")) {
+            addOnce(Text.of(
+                    "raft.story.leads",
+                    message.from(),
+                    message.parse(AppendEntriesRequest.parser()).getTerm()));
+        }
+    }
+
+    @Override
+    public void onDeliver(Message message) {
+        if (message.isReply()) {
+            describeReply(message).ifPresent(this::addOnce);
+        }
+    }
+
+    private static Optional<Text> describeReply(Message reply) {
+        if (reply.methodName().equals("RequestVote")) {
+            RequestVoteReply vote = reply.parse(RequestVoteReply.parser());
+            return Optional.of(Text.of(
+                    vote.getVoteGranted() ? "raft.story.votes" : "raft.story.denies",
+                    reply.from(),
+                    reply.to(),
+                    vote.getTerm()));
+        } else if (!reply.methodName().equals("AppendEntries")) {
+            return Optional.empty();
+        }
+        AppendEntriesRequest request = reply.request().parse(AppendEntriesRequest.parser());
+        int count = request.getEntriesCount();
+        Text content = count == 0
+                ? Text.of("raft.story.heartbeat")
+                : Text.of(
+                        "raft.story.entries",
+                        count,
+                        (request.getPrevLogIndex() + count) + "@"
+                                + request.getEntries(count - 1).getTerm());
+        return Optional.of(Text.of(
+                reply.parse(AppendEntriesReply.parser()).getSuccess() ? "raft.story.accepts" : "raft.story.rejects",
+                reply.from(),
+                content,
+                request.getPrevLogIndex() + "@" + request.getPrevLogTerm(),
+                reply.to(),
+                request.getTerm()));
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The report and the page of a failure lead to the event that has caused it. */
+@Tag("ci")
+class FailureCausesTest {
+    @TempDir
+    private Path home;
+
+    private RunOutcome outcome;
+
+    private JsonNode timelineOf(String test, Implementations code) {
+        Path trace = home.resolve("run.trace.txt");
+        outcome = new TestRunner(code)
+                .execute(new RunRequest.TracedRun(
+                        RunFixture.test(test).method(),
+                        new CompiledLayers(Map.of()),
+                        new RunInput.Seed(1),
+                        trace.toString(),
+                        0));
+        return Json.parse(FileAccess.read(FailureReporter.timelineFileFor(trace)), JsonNode.class);
+    }
+
+    /** The reference, with a student's copy of {@code layer} in which each key of {@code mistakes} is replaced. */
+    private Implementations studentsCode(Layer layer, Map<String, String> mistakes) {
+        Path folder = home.resolve(layer.module()).resolve("src/main/java/io/multiraft/" + layer.lab());
+        SourceTree.of(PatchFixture.home(), "reference", layer).texts().forEach((file, text) -> {
+            String changed = text.replace("multiraft.solutions.", "multiraft.");
+            for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
+                changed = changed.replace(mistake.getKey(), mistake.getValue());
+            }
+            FileAccess.write(folder.resolve(file.getFileName()), changed);
+        });
+        return new Implementations(new LayerCompiler(PatchFixture.home())
+                .compile(ImplementationChoice.all("reference").with(layer, home.toString()), List.of(Layer.values())));
+    }
+
+    @Test
+    void aScriptedFailureOfRaftListsTheCompaction() {
+        timelineOf(
+                "entriesNextToTheCompactedPartAreNeitherLostNorRepeated",
+                studentsCode(Layer.RAFT, Map.of("compactedTerm = term;", "")));
+
+        assertThat(outcome.lastRun().orElseThrow().transcript())
+                .map(Text::toString)
+                .contains("n1 is told to compact its log up to index 4.");
+        assertThat(outcome.facts().has("raft.last-compacted-entry"))
+                .as(outcome.message())
+                .isTrue();
+    }
+
+    @Test
+    void aScriptedFailureOfRaftListsTheRestart() {
+        JsonNode timeline = timelineOf(
+                "acknowledgedEntriesSurviveARestart",
+                studentsCode(
+                        Layer.RAFT,
+                        Map.of(
+                                ".deleteRange(KEYSPACE, entryKey(index), ENTRIES_END)",
+                                "",
+                                " || entry.getTerm() < log.lastTerm()",
+                                "")));
+
+        assertThat(outcome.lastRun().orElseThrow().transcript())
+                .map(Text::toString)
+                .containsSubsequence("n1 accepts entry 2@4 after 1@1 from n3 (term 4).", "n1 crashes and restarts.");
+        assertThat(outcome.facts().has("raft.removed-entry-is-back")).isTrue();
+        assertThat(timeline.findValuesAsText("text")).contains("has the removed entry 3 in its log again");
+    }
+
+    @Test
+    void aCommandArrivesBeforeItsGroupLosesTheBucket() {
+        JsonNode timeline = timelineOf(
+                "theOwnerIsCheckedWhenACommandIsExecuted",
+                studentsCode(Layer.SHARD, Map.of("return group.serves(bucket)", "return true")));
+
+        assertThat(timeline.path("events").toString())
+                .containsSubsequence("serves buckets", "put k v and get k arrive", "freezes buckets", "stores k = ");
+        assertThat(timeline.path("lanes").findValuesAsText("name")).contains("cfg1");
+    }
+}
