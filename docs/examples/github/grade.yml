@@ -14,12 +14,15 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - name: Grade all labs
+      - name: Grade
+        env:
+          # To grade only the assignment that is due, set the variable ASSIGNMENT of the repository or the organization.
+          ASSIGNMENT: ${{ vars.ASSIGNMENT || 'all' }}
         # The report is also shown on the page of the run, as preformatted text.
         run: |
           echo '```' >>"$GITHUB_STEP_SUMMARY"
           result=0
-          ./lab grade all --junit-xml report.xml >report.txt || result=$?
+          ./lab grade "$ASSIGNMENT" --junit-xml report.xml >report.txt || result=$?
           tee -a "$GITHUB_STEP_SUMMARY" <report.txt
           echo '```' >>"$GITHUB_STEP_SUMMARY"
           exit "$result"

@@ -15,7 +15,7 @@
 #SBATCH --time=04:00:00
 #SBATCH --output=slurm-%A_%a.out
 set -euo pipefail
-: "${LAB:?the lab to grade, for example lab1}" "${SUBMISSIONS:?the folder with all submissions}"
+: "${LAB:?the assignment to grade, for example lab1}" "${SUBMISSIONS:?the folder with all submissions}"
 
 if [ -n "${PARTS:-}" ]; then
   part=$SLURM_ARRAY_TASK_ID/$PARTS

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.options.Subcommand;
-import io.multiraft.grader.publish.PublishedReference;
+import io.multiraft.grader.plan.CourseReview;
+import io.multiraft.grader.publish.ReferenceFiles;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,8 +32,8 @@ final class CourseUpdateCommand extends Subcommand {
     public Integer call() {
         Path home = LabHome.path();
         Path repository = folder.toAbsolutePath().normalize();
-        List<String> all = CourseNewCommand.labs(Skeleton.labs(home), null);
-        List<String> present = all.stream()
+        List<String> ofCourse = CourseNewCommand.labs(home, null);
+        List<String> present = Skeleton.labs(home).stream()
                 .filter(lab -> Files.isDirectory(repository.resolve(Skeleton.moduleOf(home, lab))))
                 .toList();
         if (present.isEmpty()
@@ -42,36 +42,50 @@ final class CourseUpdateCommand extends Subcommand {
             throw new IllegalArgumentException(
                     folder + " is not a repository for students; name a folder that ./lab course new has created");
         }
-        List<String> labs = CourseNewCommand.labs(
-                all, range == null ? present.get(present.size() - 1).substring("lab".length()) : range);
+        new CourseReview(home).requireFeasible().warnings().forEach(this::printLine);
+        boolean followsCourse = range == null && ofCourse.containsAll(present) && hasWholeCourse(repository, present);
+        List<String> labs = followsCourse
+                ? ofCourse
+                : CourseNewCommand.labs(
+                        home, range == null ? present.get(present.size() - 1).substring("lab".length()) : range);
         if (!labs.containsAll(present)) {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
         }
         RepositoryUpdate.apply(new StudentRepository(home, labs, StudentRepository.languageOf(repository)), repository)
                 .forEach(this::printLine);
-        Path unpublished = repository.resolveSibling(repository.getFileName() + "-reference");
-        for (String lab : labs) {
-            Path jar = repository.resolve(ReferenceJar.FOLDER).resolve(ReferenceJar.fileName(lab));
-            updateReference(
-                    lab,
-                    Stream.of(jar, unpublished.resolve(jar.getFileName()))
-                            .filter(file -> Files.exists(file.equals(jar) ? jar : unpublished))
-                            .toList());
+        new ReferenceFiles(repository, this::printLine).write(home, labs);
+        Course course = Course.of(home);
+        if (course.hasFile() && !labs.containsAll(ofCourse)) {
+            printLine("note: the course file has later labs than this repository; add them with --labs 1-"
+                    + ofCourse.size());
         }
+        warnOfOldSkeleton(course, repository, labs);
         printLine("next command: ./lab course check " + folder);
         return ExitCode.OK;
     }
 
-    /** The reference is compiled against the given code. One that was not published is not added to the repository. */
-    private void updateReference(String lab, List<Path> jars) {
-        if (!jars.isEmpty()) {
-            byte[] content = PublishedReference.jar(LabHome.path(), lab, this::printLine);
-            for (Path jar : jars) {
-                if (!Files.exists(jar) || !Arrays.equals(content, FileAccess.readBytes(jar))) {
-                    FileAccess.write(jar, content);
-                    printLine("updated " + jar);
-                }
+    /** Whether the repository has all labs of its own course file, so that {@code --labs} has held back none. */
+    private static boolean hasWholeCourse(Path repository, List<String> present) {
+        try {
+            return present.contains(CourseNewCommand.lastLabOfCourse(repository));
+        } catch (IllegalArgumentException e) {
+            return false; // somebody has changed this copy of the course file, which the update replaces
+        }
+    }
+
+    private void warnOfOldSkeleton(Course course, Path repository, List<String> labs) {
+        List<String> prepared = SourceMethods.unwrittenMethods(repository).stream()
+                .map(SourceMethods.UnwrittenMethod::step)
+                .toList();
+        for (LabStep step : LabStep.ALL) {
+            if (step.optional()
+                    && labs.contains(step.lab())
+                    && course.assignmentOf(step.name()).isPresent()
+                    && !prepared.contains(step.name())) {
+                printLine(
+                        "warning: step " + step.name() + " counts, but the skeleton in " + folder
+                                + " has no methods for it; give your students the files of today's skeleton that are missing there");
             }
         }
     }

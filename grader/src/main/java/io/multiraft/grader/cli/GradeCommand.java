@@ -6,6 +6,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
@@ -20,9 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,11 +65,8 @@ final class GradeCommand extends Subcommand {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
             throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
-        PuzzleGrading puzzles = PuzzleGrading.of(LabHome.path(), targets);
-        List<String> others = targets.stream()
-                .filter(target -> !PuzzleGrading.namesOnlyPuzzles(target))
-                .toList();
-        List<TestCase> tests = others.isEmpty() ? List.of() : new TestCatalogue().select(others);
+        GradedWork work = GradedWork.of(LabHome.path(), new TestCatalogue(), targets);
+        List<TestCase> tests = work.tests();
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(err());
         long startNanos = System.nanoTime();
@@ -87,7 +83,11 @@ final class GradeCommand extends Subcommand {
                 workers,
                 progress);
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
-        Supplier<GradeReport> grade = () -> grading.grade(tests, schedules == null ? 0 : schedules, brief);
+        Supplier<GradeReport> grade = () -> work.grade(
+                grading,
+                schedules == null ? 0 : schedules,
+                brief,
+                layers.choice().defaultImplementation());
         Optional<GradeReport> report =
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
@@ -95,20 +95,24 @@ final class GradeCommand extends Subcommand {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.FAILURE;
         }
+        GradeReport ofCode = report.get()
+                .withTests(test -> Optional.of(test).filter(each -> !PuzzleGrading.namesOnlyPuzzles(each.step())));
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
         if (sandbox.isEmpty() && !tests.isEmpty()) {
-            savedProgress.recordFailure(report.get(), layers.choice());
+            savedProgress.recordFailure(ofCode, layers.choice());
         }
         // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
         if (schedules == null) {
-            savedProgress.recordResults(report.get());
+            savedProgress.recordResults(ofCode);
         }
-        GradeReport whole = puzzles.addTo(report.get(), layers.choice().defaultImplementation());
-        return publish(tests, whole, (System.nanoTime() - startNanos) / 1e9);
+        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(List<TestCase> tests, GradeReport report, double seconds) {
+    private int publish(GradedWork work, GradeReport report, double seconds) {
+        if (!work.leftOut().isEmpty()) {
+            printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
+        }
         new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
 
         if (json != null) {
@@ -120,12 +124,6 @@ final class GradeCommand extends Subcommand {
         if (report.hasErrors()) {
             return ExitCode.INTERNAL_ERROR;
         }
-        // the warm-up and scenarios have no points to lose
-        Set<String> optional =
-                tests.stream().filter(TestCase::optional).map(TestCase::name).collect(Collectors.toSet());
-        boolean optionalTestsPassed = report.allTests()
-                .filter(test -> optional.contains(test.name()))
-                .allMatch(test -> test.status() == GradeReport.Status.PASSED);
-        return report.hasFullMarks() && optionalTestsPassed ? ExitCode.OK : ExitCode.FAILURE;
+        return work.isSuccess(report) ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

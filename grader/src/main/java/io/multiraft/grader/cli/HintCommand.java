@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import com.google.common.collect.Streams;
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -13,6 +17,7 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -55,10 +60,16 @@ final class HintCommand implements Callable<Integer> {
             return failure.map(progress::hintFor)
                     .orElseGet(() -> HintText.forStep(LabHome.path(), currentStep(progress, catalogue)));
         }
+        Optional<Assignment> assignment = catalogue.course().find(targets.get(0));
         List<TestCase> tests = catalogue.select(targets);
-        String step = tests.get(0).step();
+        String step = assignment.isPresent()
+                ? stepOrCurrent(targets.get(0)).name()
+                : tests.get(0).step();
         if (tests.size() > 1) {
-            return failure.filter(last -> last.step().equals(step))
+            return failure.filter(last -> assignment
+                            .map(Assignment::parts)
+                            .orElse(List.of(step))
+                            .contains(last.step()))
                     .map(progress::hintFor)
                     .orElseGet(() -> HintText.forStep(LabHome.path(), step));
         }
@@ -69,16 +80,33 @@ final class HintCommand implements Callable<Integer> {
                 .orElseGet(() -> HintText.forStep(LabHome.path(), step));
     }
 
-    /** The step {@code name}, or the current step if {@code name} is null. */
+    /** The step {@code name}, the first incomplete step of the assignment {@code name}, or for null the current step. */
     static LabStep stepOrCurrent(String name) {
-        return LabStep.named(name == null ? currentStep(new ProgressFile(LabHome.path()), new TestCatalogue()) : name);
+        if (name != null && LabStep.find(name).isPresent()) {
+            return LabStep.named(name);
+        }
+        ProgressFile progress = new ProgressFile(LabHome.path());
+        TestCatalogue catalogue = new TestCatalogue();
+        if (name == null
+                || (name.matches("\\d.?") && catalogue.course().find(name).isEmpty())) {
+            return LabStep.named(name == null ? currentStep(progress, catalogue) : name);
+        }
+        String target = LabDescription.find(name).isPresent()
+                ? name
+                : catalogue.course().named(name).name();
+        return progress.steps(catalogue.select(List.of(target))).stream()
+                .min(Comparator.comparing(StepProgress::isComplete).thenComparing(StepProgress::optional))
+                .map(step -> LabStep.named(step.step()))
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.only-puzzles", name)));
     }
 
     /** The step that the student is working on, or the last one if all are complete. */
     private static String currentStep(ProgressFile progress, TestCatalogue catalogue) {
         return progress.currentStep(catalogue.all())
                 .map(StepProgress::step)
-                .orElseGet(
-                        () -> LabStep.REQUIRED.get(LabStep.REQUIRED.size() - 1).name());
+                .or(() -> Streams.findLast(progress.steps(catalogue.all()).stream()
+                        .filter(step -> step.assignment() != null)
+                        .map(StepProgress::step)))
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.only-puzzles", Course.PATH)));
     }
 }

@@ -1,21 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
+import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows the last results of all steps. */
+/** Shows the last results of all steps, and checks the answers to the puzzles that count. */
 @Command(name = "progress")
 final class ProgressCommand extends Subcommand {
     @Option(names = "--json")
@@ -25,22 +32,68 @@ final class ProgressCommand extends Subcommand {
     public Integer call() {
         TestCatalogue catalogue = new TestCatalogue();
         ProgressFile progress = new ProgressFile(LabHome.path());
-        List<StepProgress> steps = progress.steps(catalogue.all());
+        List<StepProgress> steps = new ArrayList<>(progress.steps(catalogue.all()));
+        catalogue.assignments().forEach(assignment -> puzzlesOf(assignment).forEach(steps::add));
         if (json) {
             // scripts may rely on the positions of the steps
-            printLine(Json.toIndentedText(steps.stream()
-                    .filter(step -> !LabStep.named(step.step()).optional())
-                    .toList()));
+            steps.removeIf(step -> step.assignment() == null);
+            printLine(Json.toIndentedText(steps));
         } else {
             String current = progress.currentStep(catalogue.all())
                     .map(StepProgress::step)
                     .orElse("");
-            steps.forEach(step -> printLine(row(step, step.step().equals(current))));
+            print(catalogue.course(), steps, current);
             if (steps.stream().anyMatch(StepProgress::outdated)) {
                 printLine(Text.format("cli.results-outdated"));
             }
         }
         return ExitCode.OK;
+    }
+
+    private static Stream<StepProgress> puzzlesOf(Assignment assignment) {
+        return PuzzleGrading.of(LabHome.path(), List.of(assignment.name()))
+                .addTo(new GradeReport(0, 0, 0, Map.of(), List.of(), List.of()), "mine")
+                .allSteps()
+                .map(step -> new StepProgress(
+                        step.step(),
+                        Text.english("report.puzzles"),
+                        step.score(),
+                        step.max(),
+                        step.status(),
+                        step.tests().stream()
+                                .filter(test -> test.status() == GradeReport.Status.PASSED)
+                                .count(),
+                        step.tests().size(),
+                        false,
+                        step.max() == 0,
+                        assignment.name(),
+                        step.bonus()));
+    }
+
+    /** With a course file, each assignment has a heading with its points. */
+    private void print(Course course, List<StepProgress> all, String current) {
+        all.stream()
+                .filter(step -> !course.hasFile() || step.assignment() == null)
+                .sorted(Comparator.comparing(step -> step.step().charAt(0)))
+                .forEach(step -> printLine(row(step, step.step().equals(current))));
+        for (String name : course.namesInFile()) {
+            List<StepProgress> steps =
+                    all.stream().filter(step -> name.equals(step.assignment())).toList();
+            if (!steps.isEmpty()) {
+                long score = steps.stream().mapToLong(StepProgress::score).sum();
+                long max = steps.stream().mapToLong(StepProgress::max).sum();
+                long bonus = steps.stream().mapToLong(StepProgress::bonus).sum();
+                printLine(name + "  " + GradeReport.scoreText(score, max, bonus).shown());
+                steps.forEach(step -> printLine(row(step, step.step().equals(current))));
+            }
+        }
+    }
+
+    private static String kind(StepProgress step) {
+        if (step.bonus() > 0) {
+            return " " + (step.max() == 0 ? Text.format("course.bonus") : Text.format("cli.with-bonus", step.bonus()));
+        }
+        return step.optional() ? " " + Text.format("course.optional") : "";
     }
 
     private static String row(StepProgress step, boolean isCurrent) {
@@ -50,8 +103,8 @@ final class ProgressCommand extends Subcommand {
                 step.step(),
                 Columns.padded(step.shownTitle(), 26),
                 step.score(),
-                step.max(),
-                describe(step) + (step.optional() ? " " + Text.format("course.optional") : ""),
+                step.max() == 0 ? step.bonus() : step.max(),
+                describe(step) + kind(step),
                 step.outdated() ? " *" : "");
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
@@ -40,6 +41,7 @@ final class TestCommand extends CommandOutput {
         if (name.equals(Scenarios.NAME)
                 || name.equals("all")
                 || LabDescription.find(name).isPresent()
+                || Course.of(LabHome.path()).find(name).isPresent()
                 || new TestCatalogue().all().stream().map(TestCase::name).anyMatch(name::equalsIgnoreCase)) {
             throw new IllegalArgumentException(Text.format("cli.test-exists", name));
         }

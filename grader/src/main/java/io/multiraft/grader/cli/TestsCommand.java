@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.MethodExcerpt;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
@@ -33,11 +36,18 @@ final class TestsCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        List<TestCase> tests = new TestCatalogue().selectWithOptional(targets);
-        if (source) {
+        TestCatalogue catalogue = new TestCatalogue();
+        List<TestCase> tests = catalogue.selectWithOptional(targets);
+        if (source && !tests.isEmpty()) {
             printSources(tests);
         } else {
-            list(tests);
+            list(tests, catalogue.course());
+            for (Puzzle puzzle : PuzzleGrading.of(LabHome.path(), targets).selected()) {
+                printLine(String.format(
+                        "%s %3d  puzzle-%s",
+                        PuzzleGrading.stepOf(puzzle.scoring().lab()), puzzle.points(), puzzle.name()));
+                printLine("        " + puzzle.label().shown());
+            }
         }
         return ExitCode.OK;
     }
@@ -70,10 +80,13 @@ final class TestsCommand extends Subcommand {
                 .forEach(key -> printLine("// " + key + ": " + Catalogue.pattern(key, Language.current())));
     }
 
-    private void list(List<TestCase> tests) {
+    private void list(List<TestCase> tests, Course course) {
         for (TestCase test : tests) {
+            boolean isExtra = course.hasFile() ? test.isScenario() || !course.isRequired(test.step()) : test.optional();
             printLine(String.format("%s %3d  %s", test.step(), test.points(), test.name())
-                    + (test.optional() ? " " + Text.format("course.optional") : ""));
+                    + (isExtra
+                            ? " " + Text.format(course.isBonus(test.step()) ? "course.bonus" : "course.optional")
+                            : ""));
             printLine("        " + test.shownTitle());
         }
     }

@@ -40,7 +40,7 @@ public final class PackagedGrader implements LauncherSessionListener {
                 home.resolveSibling("grader.jar") + File.pathSeparator + home.resolveSibling("test-classes"));
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
         if (Files.isDirectory(from)) {
             for (String name :

@@ -104,12 +104,14 @@ class TermTest {
                 "--schedules=2",
                 "--no-isolated");
         String table = run(0, "table").out();
+        String optional = "the work on 1E, 1F, 1G does not count for lab1";
         assertThat(table.lines().limit(5).map(line -> line.replaceAll(" +", " ")))
                 .containsExactly(
                         "student name lab1 total remarks",
-                        "1001 Lin, Daya 100 100 lab1: handed in twice: graded lindaya_1001_50007_lab1-1.zip and not lindaya_1001_50001_lab1.zip",
-                        "1002 Okafor, Ben 100 100 lab1: late, as marked by the platform",
-                        "1003 Ruiz, Carla 100 100",
+                        "1001 Lin, Daya 100 100 lab1: handed in twice: graded lindaya_1001_50007_lab1-1.zip and not lindaya_1001_50001_lab1.zip, "
+                                + optional,
+                        "1002 Okafor, Ben 100 100 lab1: " + optional + ", late, as marked by the platform",
+                        "1003 Ruiz, Carla 100 100 lab1: " + optional,
                         "1004 Stone, Eli 0 0 lab1: nothing handed in");
 
         assertThat(run(0, "grade", "lab1", path("canvas.zip")).out())

@@ -60,6 +60,7 @@ public final class RunFixture {
                 "",
                 failure,
                 test.step(),
-                test.kind());
+                test.kind(),
+                0);
     }
 }

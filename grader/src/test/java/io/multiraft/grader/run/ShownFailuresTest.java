@@ -118,8 +118,7 @@ class ShownFailuresTest {
                         new LayerCompiler(home).compile(ImplementationChoice.all("reference"), List.of(Layer.KV))));
 
         assertThat(outcome.hasPassed()).isTrue();
-        CompiledPackage ofPuzzle =
-                new LayerCompiler(home).extract(jar, "puzzle").get(0);
+        CompiledPackage ofPuzzle = new LayerCompiler(home).extract("puzzle").get(0);
         assertThat(timelineOf(SERVICE_TEST, new Implementations(new CompiledLayers(Map.of(Layer.KV, ofPuzzle))))
                         .findValues("variables"))
                 .isEmpty();

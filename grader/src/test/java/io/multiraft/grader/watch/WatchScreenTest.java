@@ -24,7 +24,8 @@ class WatchScreenTest {
     private final WatchScreen screen = screen(Optional.empty());
 
     private static WatchScreen screen(Optional<TestCase> failedBefore) {
-        return new WatchScreen(HOME, LabStep.named("1A"), TESTS, failedBefore, new StepStart(false));
+        return new WatchScreen(
+                HOME, new TestCatalogue(), LabStep.named("1A"), TESTS, failedBefore, new StepStart(false));
     }
 
     private static GradeReport.Test passed(TestCase test) {
@@ -112,7 +113,8 @@ class WatchScreenTest {
     @Test
     void aStepThatIsNotBegunNeverAppearsAsFailed() {
         LabStep step = LabStep.named("1A");
-        WatchScreen skeleton = new WatchScreen(HOME, step, TESTS, Optional.empty(), StepStart.of(HOME, step));
+        WatchScreen skeleton =
+                new WatchScreen(HOME, new TestCatalogue(), step, TESTS, Optional.empty(), StepStart.of(HOME, step));
         skeleton.finished(failed(TESTS.get(0), "a stub did nothing"));
         assertThat(String.join("\n", skeleton.lines(100))).doesNotContain("FAILED", "No failure");
         skeleton.finished(

@@ -15,25 +15,35 @@ import java.util.stream.IntStream;
  * What a run does to the systems of a puzzle.
  *
  * @param correct the same actions on the correct system; empty unless they have harmed the faulty one
+ * @param excess says that the run is longer than the course allows; empty if it is not
  */
-public record Answer(Position faulty, Optional<Position> correct) {
-    /** Plays {@code run}. Its actions after the harm do not matter. */
+public record Answer(Position faulty, Optional<Position> correct, Optional<Text> excess) {
+    /** Plays {@code run}. Its actions after the harm matter only for its length. */
     public static Answer of(Puzzle puzzle, RunFile run, PuzzleCode code, Player player) {
         Position faulty = player.play(code.faulty(puzzle), run);
         if (faulty.end() != null && faulty.end().line() == 0) {
             throw new IllegalArgumentException(
                     Text.format("explore.bad-setup", puzzle.name(), faulty.end().facts()));
         }
+        int limit = puzzle.scoring().maxActions().orElse(RunFile.MAX_ACTIONS);
         return new Answer(
                 faulty,
                 faulty.endsWith(Cause.HARM)
                         ? Optional.of(player.play(
                                 code.correct(puzzle), run.first(faulty.steps().size())))
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.of(run.actions().size())
+                        .filter(length -> length > limit)
+                        .map(length -> Text.of("explore.answer-too-long", length, limit)));
+    }
+
+    /** Whether the run solves the puzzle, and is short enough. */
+    public boolean counts() {
+        return solves() && excess.isEmpty();
     }
 
     /** Whether only the faulty system is harmed. */
-    public boolean counts() {
+    private boolean solves() {
         return correct.filter(position -> position.end() == null).isPresent();
     }
 
@@ -53,8 +63,8 @@ public record Answer(Position faulty, Optional<Position> correct) {
         } else if (correct.isEmpty()) {
             return Text.of("explore.ends-early", end.line(), end.facts());
         }
-        return counts()
-                ? Text.of("explore.solved", end.facts())
+        return solves()
+                ? excess.orElse(Text.of("explore.solved", end.facts()))
                 : Text.of("explore.both-fail", correct.get().end().facts());
     }
 }

@@ -5,6 +5,7 @@ import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.explore.Harm;
 import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A faulty system, and the harm that a run must cause in it.
@@ -20,7 +22,7 @@ import java.util.Optional;
  * @param patch the mutant; a students' repository does not have this file
  * @param setup the system, and the actions before those of the answer
  * @param level from 1 (easy) to 3 (hard)
- * @param gradedWith the lab whose points include those of this puzzle; empty if it is graded only when it is named
+ * @param scoring for what the points count
  */
 public record Puzzle(
         String name,
@@ -30,7 +32,7 @@ public record Puzzle(
         Harm harm,
         int level,
         int points,
-        Optional<String> gradedWith,
+        Scoring scoring,
         Map<Language, Words> words) {
 
     /**
@@ -40,6 +42,37 @@ public record Puzzle(
      * @param lesson why the correct system is not harmed
      */
     public record Words(String fault, List<String> hints, String lesson) {}
+
+    /**
+     * For what the points of a puzzle count.
+     *
+     * @param assignment empty if the puzzle is graded only when it is named
+     * @param lab the lab under which reports list the puzzle
+     * @param labInTable the key {@code graded-with} of the puzzle's table
+     * @param maxActions the length of the longest answer that counts; empty if there is no such limit
+     */
+    public record Scoring(
+            Optional<String> assignment,
+            String lab,
+            Optional<String> labInTable,
+            boolean isBonus,
+            OptionalInt maxActions) {}
+
+    /** The assignment whose points include those of this puzzle. */
+    public Optional<String> gradedWith() {
+        return scoring.assignment;
+    }
+
+    /** The steps of the reference that the systems of this puzzle run. */
+    public List<LabStep> neededSteps() {
+        return LabStep.ALL.stream()
+                .filter(step -> (!step.optional() && step.lab().compareTo(lab()) <= 0)
+                        || step.equals(step())
+                        || step().prerequisites().contains(step)
+                        || (setup.system() == SystemKind.TRANSACTIONS
+                                && step.lab().equals(lab())))
+                .toList();
+    }
 
     /** The words in the reader's language, or else the only ones. */
     public Words shown() {
@@ -56,9 +89,16 @@ public record Puzzle(
         return LabStep.named(rule.substring(0, rule.indexOf('.')));
     }
 
-    /** The name, the step and the level. */
+    /** The name, the step, the level, and the conditions of the course. */
     public Text label() {
-        return Text.of("explore.label", name, step().name(), Text.of("explore.level." + level));
+        return Text.join(
+                "text.join.semicolon",
+                List.of(
+                        Text.of("explore.label", name, step().name(), Text.of("explore.level." + level)),
+                        scoring.maxActions.isPresent()
+                                ? Text.of("explore.max-actions", scoring.maxActions.getAsInt())
+                                : Text.EMPTY,
+                        scoring.isBonus ? Text.of("explore.bonus") : Text.EMPTY));
     }
 
     /** The lesson, and where the handout has the rule. */
@@ -68,6 +108,10 @@ public record Puzzle(
 
     /** Where the instructor's repository has an answer. Students never get it. */
     public String referenceAnswerPath() {
+        return referenceAnswerPath(name);
+    }
+
+    static String referenceAnswerPath(String name) {
         return Puzzles.FOLDER + "/answers/" + name + RunFile.EXTENSION;
     }
 

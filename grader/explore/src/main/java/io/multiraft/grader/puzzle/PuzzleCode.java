@@ -1,26 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.puzzle;
 
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Publication;
 import io.multiraft.grader.explore.Start;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchedReference;
+import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * Provides the faulty and the correct system of puzzles. With the sources of the reference, it applies their patches.
@@ -40,11 +47,18 @@ public final class PuzzleCode {
 
     /** The files with the reference that must be published before {@code puzzle} can be played. */
     public List<String> missingFiles(Puzzle puzzle) {
-        return puzzle.setup().system().lab().layers().stream()
-                .filter(layer -> !compiler.hasReference(layer))
-                .map(layer -> ReferenceJar.FOLDER + "/" + ReferenceJar.fileName(layer.lab()))
-                .distinct()
-                .toList();
+        List<LabStep> missing = new ArrayList<>(puzzle.neededSteps());
+        for (Layer layer : puzzle.setup().system().lab().layers()) {
+            if (compiler.hasReference(layer)) {
+                List<String> withheld = compiler.withheldSteps(layer);
+                missing.removeIf(step -> step.changes(layer.lab()) && !withheld.contains(step.name()));
+            }
+        }
+        return missing.isEmpty()
+                ? List.of()
+                : Publication.filesWith(Course.of(home), missing).stream()
+                        .map(file -> ReferenceJar.FOLDER + "/" + file)
+                        .toList();
     }
 
     /** The start on the correct system, which skips the actions that only the faulty one allows. */
@@ -69,51 +83,37 @@ public final class PuzzleCode {
     }
 
     private List<CompiledPackage> patchedPackages(Puzzle puzzle) {
-        Path jar = home.resolve(ReferenceJar.FOLDER).resolve(ReferenceJar.fileName(puzzle.lab()));
         return patched.computeIfAbsent(
-                puzzle.name(), name -> Files.exists(jar) ? extract(puzzle, jar) : compile(puzzle));
+                puzzle.name(),
+                name -> Skeleton.labs(home).isEmpty() ? extract(puzzle) : compile(puzzle, (file, source) -> source));
     }
 
-    private List<CompiledPackage> compile(Puzzle puzzle) {
+    private List<CompiledPackage> compile(Puzzle puzzle, BinaryOperator<String> edit) {
         try (TemporaryFolder sources = new TemporaryFolder("lab-puzzle-")) {
             // like that of a variant, the patch needs no header
             PatchFile patch = PatchFile.read(puzzle.patch(), PatchFile.Kind.VARIANT);
-            return new PatchedReference(home).compile(patch, puzzle.lab(), sources.path());
+            return new PatchedReference(home).compile(patch, puzzle.lab(), sources.path(), edit);
         } catch (BadPatchException e) {
             throw new IllegalArgumentException(Text.format("explore.bad-patch", puzzle.name(), e.getMessage()), e);
         }
     }
 
-    private List<CompiledPackage> extract(Puzzle puzzle, Path jar) {
-        List<CompiledPackage> packages = compiler.extract(jar, IN_JAR + puzzle.name());
+    private List<CompiledPackage> extract(Puzzle puzzle) {
+        List<CompiledPackage> packages = compiler.extract(IN_JAR + puzzle.name());
         if (packages.isEmpty()) {
-            throw new IllegalArgumentException(Text.format("explore.not-in-jar", puzzle.name(), jar.getFileName()));
+            throw new IllegalArgumentException(Text.format(
+                    "explore.not-in-jar",
+                    puzzle.name(),
+                    Iterables.getLast(Publication.filesWith(Course.of(home), puzzle.neededSteps()))));
         }
         return packages;
     }
 
-    /**
-     * The files that the published reference of {@code lab} needs for its puzzles, by their paths in the jar.
-     *
-     * @param onWarning is told of each puzzle that is left out, because its patch does not fit the reference
-     */
-    public SortedMap<String, byte[]> publishedFiles(String lab, Consumer<String> onWarning) {
+    /** The classes of one faulty system without the steps that are withheld, by their paths in a published jar. */
+    public SortedMap<String, byte[]> publishedFiles(Puzzle puzzle, Predicate<String> isWithheld) {
         SortedMap<String, byte[]> files = new TreeMap<>();
-        new Puzzles(home)
-                .all().stream().filter(puzzle -> puzzle.lab().equals(lab)).forEach(puzzle -> {
-                    try {
-                        files.putAll(publishedFiles(puzzle));
-                    } catch (IllegalArgumentException e) {
-                        onWarning.accept(Text.format("usage.warning", e.getMessage()));
-                    }
-                });
-        return files;
-    }
-
-    /** The classes of one faulty system, by their paths in the jar. */
-    public SortedMap<String, byte[]> publishedFiles(Puzzle puzzle) {
-        SortedMap<String, byte[]> files = new TreeMap<>();
-        for (CompiledPackage each : patchedPackages(puzzle)) {
+        for (CompiledPackage each :
+                compile(puzzle, (file, source) -> Skeleton.sourceWithout(isWithheld, file, source))) {
             String folder = IN_JAR + puzzle.name() + "/" + each.packageName() + "/";
             FileAccess.readAll(Path.of(each.folder())).forEach((name, content) -> files.put(folder + name, content));
         }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.puzzle;
 
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.Line;
@@ -33,29 +34,37 @@ import java.util.stream.Stream;
 public record PuzzleGrading(Path home, List<Puzzle> selected) {
     private static final String TEST_PREFIX = "puzzle-";
 
-    /** Grades the puzzles that {@code targets} name, and those that count for the labs among them. */
+    /** Grades the puzzles that {@code targets} name, and those that count for the assignments and labs among them. */
     public static PuzzleGrading of(Path home, List<String> targets) {
-        if (targets.stream().noneMatch(target -> namesOnlyPuzzles(target) || target.matches("(?i)all|lab\\d"))) {
+        Course course = Course.of(home);
+        if (targets.stream()
+                .noneMatch(target -> namesOnlyPuzzles(target)
+                        || course.find(target).isPresent()
+                        || target.matches("(?i)all|lab\\d"))) {
             return new PuzzleGrading(home, List.of());
         }
         List<Puzzle> all = new Puzzles(home).all();
-        List<String> names =
-                all.stream().flatMap(PuzzleGrading::namesOf).distinct().toList();
+        List<String> names = all.stream()
+                .flatMap(puzzle -> namesOf(puzzle, course))
+                .distinct()
+                .toList();
         targets.stream()
                 .filter(PuzzleGrading::namesOnlyPuzzles)
                 .forEach(target -> Line.choose(0, target, names, name -> name));
         return new PuzzleGrading(
                 home,
                 all.stream()
-                        .filter(puzzle -> namesOf(puzzle)
+                        .filter(puzzle -> namesOf(puzzle, course)
                                 .anyMatch(name -> targets.stream().anyMatch(name::equalsIgnoreCase)))
                         .toList());
     }
 
-    private static Stream<String> namesOf(Puzzle puzzle) {
+    private static Stream<String> namesOf(Puzzle puzzle, Course course) {
         return Stream.concat(
                 Stream.of(stepOf(labOf(puzzle)), TEST_PREFIX + puzzle.name()),
-                puzzle.gradedWith().stream().flatMap(lab -> Stream.of(lab, "all")));
+                puzzle.gradedWith().stream()
+                        .flatMap(name -> Stream.of(
+                                name, "all", course.find(labOf(puzzle)).isEmpty() ? labOf(puzzle) : name)));
     }
 
     /** Whether {@code target} is a step such as {@code 1P} or a test such as {@code puzzle-figure-8}. */
@@ -70,11 +79,15 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
     }
 
     private static String labOf(Puzzle puzzle) {
-        return puzzle.gradedWith().orElse(puzzle.lab());
+        return puzzle.scoring().lab();
     }
 
+    /** The points of the required puzzles. */
     public long maxPoints() {
-        return selected.stream().mapToLong(Puzzle::points).sum();
+        return selected.stream()
+                .filter(puzzle -> !puzzle.scoring().isBonus())
+                .mapToLong(Puzzle::points)
+                .sum();
     }
 
     /** All that decides the points, besides the grader and the reference; empty without puzzles. */
@@ -83,6 +96,7 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
                 .map(puzzle -> List.of(
                                 puzzle.name(),
                                 puzzle.points(),
+                                puzzle.scoring(),
                                 puzzle.harm(),
                                 puzzle.setup().text(),
                                 Files.exists(puzzle.patch()) ? TextFile.read(puzzle.patch()) : "")
@@ -107,14 +121,8 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
             List<Status> statuses = tests.stream().map(GradeReport.Test::status).toList();
             // a report does not list the tests of a step that is not started
             boolean isPartlySolved = Status.worst(statuses) == Status.NOT_STARTED && statuses.contains(Status.PASSED);
-            extended = extended.with(
-                    lab.getKey(),
-                    new GradeReport.Step(
-                            stepOf(lab.getKey()),
-                            tests.stream().mapToLong(GradeReport.Test::earned).sum(),
-                            tests.stream().mapToLong(GradeReport.Test::points).sum(),
-                            isPartlySolved ? Status.FAILED : Status.worst(statuses),
-                            tests));
+            Status status = isPartlySolved ? Status.FAILED : Status.worst(statuses);
+            extended = extended.with(lab.getKey(), GradeReport.Step.of(stepOf(lab.getKey()), status, tests, List.of()));
         }
         return extended;
     }
@@ -159,7 +167,7 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
     private static GradeReport.Test result(Puzzle puzzle, Status status, Text reason, Optional<Position> run) {
         // like every task in a report, it begins with its step
         Text message = status == Status.NOT_STARTED ? Text.of("explore.at", stepOf(labOf(puzzle)), reason) : reason;
-        return new GradeReport.Test(
+        GradeReport.Test test = new GradeReport.Test(
                 TEST_PREFIX + puzzle.name(),
                 puzzle.name(),
                 puzzle.points(),
@@ -173,6 +181,8 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
                 run.map(Position::traceHash).orElse(HexFormat.of().toHexDigits(0L)),
                 status == Status.PASSED ? null : GradeReport.Failure.of(message),
                 stepOf(labOf(puzzle)),
-                TestKind.SCENARIO);
+                TestKind.SCENARIO,
+                0);
+        return puzzle.scoring().isBonus() ? test.asBonus() : test;
     }
 }

@@ -5,38 +5,47 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Streams;
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.CourseFile;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.TomlValue;
 import io.multiraft.grader.explore.Harm;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.Line;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The puzzles of a repository: the tables of all TOML files in {@link #FOLDER}. */
 public final class Puzzles {
-    public static final String FOLDER = "grader/puzzles";
+    public static final String FOLDER = CourseFile.PUZZLES;
 
     private static final List<String> LEVELS = List.of("easy", "medium", "hard");
     private static final List<String> KEYS = List.of(
             "patch", "rule", "harm", "setup", "level", "points", "graded-with", "fault", "hints", "lesson", "zh");
 
+    private static final List<String> TRANSLATED_KEYS = List.of("fault", "hints", "lesson");
+
     private final Path home;
+    private final Course course;
+    private final List<Text> warnings = new ArrayList<>();
     private final Map<String, Puzzle> puzzles = new LinkedHashMap<>();
 
     /**
@@ -46,15 +55,13 @@ public final class Puzzles {
      */
     public Puzzles(Path home) {
         this.home = home;
-        files(home).forEach(this::read);
+        this.course = Course.of(home);
+        CourseFile.puzzleFiles(home).forEach(this::read);
     }
 
-    /** The files with descriptions. They contain no code. */
-    public static List<Path> files(Path home) {
-        return FileAccess.filesIn(home.resolve(FOLDER)).stream()
-                .filter(file -> file.toString().endsWith(".toml"))
-                .filter(file -> !SolutionFiles.isLeftover(FileAccess.relativePath(home, file)))
-                .toList();
+    /** The keys that have no effect where they stand. Earlier releases accepted them, so they are no errors. */
+    public List<Text> warnings() {
+        return List.copyOf(warnings);
     }
 
     private void read(Path file) {
@@ -75,13 +82,17 @@ public final class Puzzles {
                     throw new InvalidRunException(0, Text.of("explore.invalid-name"));
                 }
                 puzzles.put(name, parse(name, table.getValue(), file.getParent()));
+                table.getValue().path("zh").properties().stream()
+                        .map(Map.Entry::getKey)
+                        .filter(key -> !TRANSLATED_KEYS.contains(key))
+                        .forEach(key -> warnings.add(Text.of("explore.key-in-translation", path, key, name)));
             } catch (InvalidRunException e) {
                 throw new IllegalArgumentException(Text.format("explore.invalid-puzzle", path, name, e.reason()));
             }
         }
     }
 
-    private static Puzzle parse(String name, JsonNode table, Path folder) {
+    private Puzzle parse(String name, JsonNode table, Path folder) {
         Stream.of(table, table.path("zh"))
                 .forEach(each -> each.fieldNames().forEachRemaining(key -> {
                     if (!oneOf(key, KEYS).equals(key)) {
@@ -102,6 +113,8 @@ public final class Puzzles {
                 .map(LabDescription::name)
                 .dropWhile(lab -> !lab.equals(setup.system().lab().name()))
                 .toList();
+        Puzzle.Scoring scoring = scoring(
+                name, labs.get(0), Optional.ofNullable(table.get("graded-with")).map(lab -> oneOf(lab.asText(), labs)));
         return new Puzzle(
                 name,
                 oneOf(rule, step.rules().keySet()),
@@ -109,11 +122,42 @@ public final class Puzzles {
                 setup,
                 Line.choose(0, required(table, "harm"), List.of(Harm.values()), Harm::word),
                 level,
-                Integer.parseInt(points),
-                Optional.ofNullable(table.get("graded-with")).map(lab -> oneOf(lab.asText(), labs)),
+                course.hasFile() && scoring.assignment().isEmpty() ? 0 : pointsInCourse(name, Integer.parseInt(points)),
+                scoring,
                 table.has("zh")
                         ? Map.of(Language.ENGLISH, words(table), Language.CHINESE, words(table.get("zh")))
                         : Map.of(Language.ENGLISH, words(table)));
+    }
+
+    private int pointsInCourse(String name, int usualPoints) {
+        TomlValue points = course.file().get("points").get(name);
+        return points.isMissing() ? usualPoints : points.wholeNumber(0);
+    }
+
+    /** The course file decides. Otherwise {@code gradedWith} means the assignment of that name, or the lab's last one. */
+    private Puzzle.Scoring scoring(String name, String ownLab, Optional<String> gradedWith) {
+        Optional<Assignment> listed = course.assignmentOf(name);
+        Optional<Assignment> assignment = listed.or(() -> gradedWith.flatMap(course::find))
+                .or(() -> gradedWith.flatMap(lab -> Streams.findLast(
+                        course.assignments().stream().filter(each -> each.labs().contains(lab)))));
+        return new Puzzle.Scoring(
+                assignment.map(Assignment::name),
+                listed.isPresent() ? ownLab : gradedWith.orElse(ownLab),
+                gradedWith,
+                course.isBonus(name),
+                maxActions(name, listed.isPresent()));
+    }
+
+    private OptionalInt maxActions(String name, boolean isListed) {
+        TomlValue limit = course.file().get("max-actions").get(name);
+        Path answer = home.resolve(Puzzle.referenceAnswerPath(name));
+        if (!limit.isMissing()) {
+            return OptionalInt.of(limit.wholeNumber(1));
+        } else if (isListed && !Files.exists(answer)) {
+            throw new InvalidRunException(
+                    0, Text.of("explore.no-limit", Puzzle.referenceAnswerPath(name), Course.PATH));
+        }
+        return isListed ? OptionalInt.of(2 * RunFile.read(answer).actions().size()) : OptionalInt.empty();
     }
 
     private static Puzzle.Words words(JsonNode table) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.submission.Arrival;
@@ -46,7 +46,7 @@ public record Attempt(Origin origin, Arrival arrival, SubmissionResult rejection
 
     /** Whether both are the same upload, seen twice. */
     boolean isSameAs(Attempt other) {
-        if (!Objects.equals(code(), other.code()) || !Assignment.isSamePath(arrival.file(), other.arrival.file())) {
+        if (!Objects.equals(code(), other.code()) || !AssignedFile.isSamePath(arrival.file(), other.arrival.file())) {
             return false;
         } else if (arrival.time() != null
                 && other.arrival.time() != null

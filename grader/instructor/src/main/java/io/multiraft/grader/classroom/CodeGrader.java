@@ -2,16 +2,23 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.run.Sandbox;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Runs the tests of one lab on code. */
+/** Runs the tests of one assignment on code. */
 public interface CodeGrader {
     /** A hash that changes with the grader, the tests and their points. */
     String version();
 
     /** The points that can be earned. */
     long maxPoints();
+
+    /** The number of random runs unless the instructor chooses one. */
+    long defaultSchedules();
+
+    /** What the instructor should know about the settings of the course. */
+    List<String> warnings();
 
     /** The names of the tests that students must not see. */
     Set<String> hiddenTests();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.roster.Roster;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ public record LabFacts(
         Roster roster,
         boolean ownsRoster,
         List<Attempt> attempts,
-        List<Assignment> assignments,
+        List<AssignedFile> assignments,
         List<Stray> strays,
         Set<String> hiddenTests) {
     /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */

@@ -25,19 +25,17 @@ public record LabOptions(
 
     /** The options for the first grading of {@code lab} in a new folder. */
     public static LabOptions defaults(String lab) {
-        return new LabOptions(
-                1, true, LabDescription.named(lab).classSchedules(), DEFAULT_TIME_LIMIT_MINUTES, false, false);
+        return defaults(LabDescription.named(lab).classSchedules());
     }
 
-    /** The options for the first grading of {@code lab} in a folder in which another lab has these. */
-    public LabOptions inheritedBy(String lab) {
-        return new LabOptions(
-                seed,
-                true,
-                LabDescription.named(lab).classSchedules(),
-                DEFAULT_TIME_LIMIT_MINUTES,
-                requiresSandbox,
-                false);
+    /** The same for an assignment with this number of random runs. */
+    public static LabOptions defaults(long schedules) {
+        return new LabOptions(1, true, schedules, DEFAULT_TIME_LIMIT_MINUTES, false, false);
+    }
+
+    /** The options for the first grading of an assignment in a folder in which another one has these. */
+    public LabOptions inheritedWith(long ownSchedules) {
+        return new LabOptions(seed, true, ownSchedules, DEFAULT_TIME_LIMIT_MINUTES, requiresSandbox, false);
     }
 
     /** These options with the seed, the isolation and the schedules of {@code settings}. */

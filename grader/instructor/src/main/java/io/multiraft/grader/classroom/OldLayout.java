@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
@@ -216,19 +216,19 @@ final class OldLayout {
     }
 
     /** An assignment is tied to the code that was graded for it, or else to the downloads that were known. */
-    private List<Assignment> assignments(List<Attempt> attempts) {
-        List<Assignment> all = new ArrayList<>();
+    private List<AssignedFile> assignments(List<Attempt> attempts) {
+        List<AssignedFile> all = new ArrayList<>();
         state.assigned().forEach((file, who) -> {
             List<String> graded = attempts.stream()
                     .filter(attempt -> attempt.code() != null
-                            && Assignment.isSamePath(file, attempt.arrival().file()))
+                            && AssignedFile.isSamePath(file, attempt.arrival().file()))
                     .map(Attempt::code)
                     .distinct()
                     .toList();
             if (graded.isEmpty()) {
-                state.strays().keySet().forEach(download -> all.add(new Assignment(download, file, null, who)));
+                state.strays().keySet().forEach(download -> all.add(new AssignedFile(download, file, null, who)));
             } else if (graded.size() == 1) { // otherwise, only the last of several decisions is known
-                all.add(new Assignment("", file, graded.get(0), who));
+                all.add(new AssignedFile("", file, graded.get(0), who));
             }
         });
         return all;

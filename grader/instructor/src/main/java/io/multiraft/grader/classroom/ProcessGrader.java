@@ -4,14 +4,13 @@ package io.multiraft.grader.classroom;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
-import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.plan.CourseReview;
+import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.publish.GraderProgram;
-import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
-import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,20 +27,17 @@ import java.util.stream.Collectors;
 public final class ProcessGrader implements CodeGrader {
     private final Path home;
     private final String lab;
-    private final TestCatalogue catalogue = new TestCatalogue();
-    private final List<TestCase> tests;
-    private final PuzzleGrading puzzles;
+    private final GradedWork work;
     private final String version;
 
     /** {@code home} is the root of this repository. */
     public ProcessGrader(Path home, String lab) {
         this.home = home;
         this.lab = lab;
-        tests = catalogue.ofLab(lab, "");
-        puzzles = PuzzleGrading.of(home, List.of(lab));
+        work = GradedWork.of(home, lab);
         version = Hashing.sha256()
                 .newHasher()
-                .putString(tests + puzzles.version(), StandardCharsets.UTF_8)
+                .putString(work.version(), StandardCharsets.UTF_8)
                 .putBytes(GraderProgram.hash().asBytes())
                 .hash()
                 .toString()
@@ -55,12 +51,22 @@ public final class ProcessGrader implements CodeGrader {
 
     @Override
     public long maxPoints() {
-        return tests.stream().mapToLong(TestCase::points).sum() + puzzles.maxPoints();
+        return work.maxPoints();
+    }
+
+    @Override
+    public long defaultSchedules() {
+        return work.classSchedules();
+    }
+
+    @Override
+    public List<String> warnings() {
+        return new CourseReview(home).warnings();
     }
 
     @Override
     public Set<String> hiddenTests() {
-        return catalogue.hiddenNames();
+        return work.catalogue().hiddenNames();
     }
 
     @Override
@@ -93,18 +99,13 @@ public final class ProcessGrader implements CodeGrader {
         }
         // drop the lines that begin with "lab: ": they are about this machine, for example its missing sandbox
         String errors = outcome.messages().replaceAll("(?m)^lab: .*\\R", "");
-        String missing = missingFiles(code.keySet());
+        String missing = work.tests().stream()
+                .map(TestCase::lab)
+                .distinct()
+                .flatMap(each -> new Skeletons(home).missingFiles(each, code, errors).stream())
+                .collect(Collectors.joining(", "));
         return missing.isEmpty()
                 ? withoutPoints.apply(Status.DOES_NOT_COMPILE, Text.of("feedback.does-not-compile", errors))
                 : withoutPoints.apply(Status.MISSING_FILES, Text.of("feedback.files-missing", missing, errors));
-    }
-
-    /** Files of the skeleton that are missing are a likely cause of the compiler's errors. */
-    private String missingFiles(Set<String> paths) {
-        String module = Layer.firstOf(lab).module();
-        return SkeletonFolder.fileNames(home.resolve(module)).stream()
-                .filter(name -> !name.endsWith("package-info.java") && !paths.contains(module + "/" + name))
-                .map(name -> name.substring(name.lastIndexOf('/') + 1))
-                .collect(Collectors.joining(", "));
     }
 }

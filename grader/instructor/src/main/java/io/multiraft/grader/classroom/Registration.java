@@ -5,7 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.HandIn;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.download.Label;
@@ -62,7 +62,7 @@ public final class Registration {
      *
      * @param concernsEverybody whether the settings also apply to those who have no file in the download
      */
-    public LabRecord result(List<Assignment> decided, boolean concernsEverybody) {
+    public LabRecord result(List<AssignedFile> decided, boolean concernsEverybody) {
         intake.groups().forEach(this::add);
         Map<String, String> owned = new HashMap<>();
         intake.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
@@ -72,7 +72,7 @@ public final class Registration {
                 present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
         applySettings(concernsEverybody);
         LabFacts old = lab.facts();
-        List<Assignment> assignments = Stream.concat(
+        List<AssignedFile> assignments = Stream.concat(
                         old.assignments().stream().filter(each -> !decided.contains(each)), decided.stream())
                 .toList();
         return lab.with(
@@ -220,6 +220,17 @@ public final class Registration {
         attempts.replaceAll(attempt -> options.acceptsChangedCode() && attempt.code() != null
                 ? new Attempt(attempt.origin(), attempt.arrival(), null, attempt.revisions())
                 : attempt);
+        // a rejection that kept an old maximum would be the maximum of the whole class
+        attempts.replaceAll(
+                attempt -> attempt.rejection() == null || attempt.rejection().max() == grader.maxPoints()
+                        ? attempt
+                        : new Attempt(
+                                attempt.origin(),
+                                attempt.arrival(),
+                                rejection(
+                                        attempt.rejection().status(),
+                                        attempt.rejection().translatableReason()),
+                                attempt.revisions()));
         Set<String> names = intake.names();
         Set<String> code = attempts.stream()
                 .flatMap(attempt -> attempt
@@ -245,7 +256,7 @@ public final class Registration {
         intake.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
         return Stream.concat(
                         lab.facts().strays().stream()
-                                .filter(old -> !Assignment.isSamePath(old.download(), intake.download()))
+                                .filter(old -> !AssignedFile.isSamePath(old.download(), intake.download()))
                                 .filter(old -> !(seen.containsKey(old.name())
                                         && List.of("", seen.get(old.name())).contains(old.fingerprint()))),
                         intake.strays().stream()

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The folder with the results of a class:
@@ -24,6 +27,7 @@ import java.util.function.Supplier;
  * <pre>
  * roster.json        today's {@link Roster}, if there is one; replaced-rosters has the earlier ones
  * class.toml         the instructor's rules, if there are any
+ * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
  * lab1/facts.json    the {@link LabFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded  the {@link LabStore}
@@ -38,6 +42,8 @@ import java.util.function.Supplier;
 public record ResultFolder(Path root) {
     /** The name of the file with the instructor's rules. */
     public static final String RULES = "class.toml";
+
+    private static final String ORDER = "assignments.json";
 
     /** The submissions for a lab, and the name of the folder or archive of each. */
     record ClassList(List<String> submissions, Map<String, String> files) {
@@ -74,7 +80,7 @@ public record ResultFolder(Path root) {
     public Term read() {
         SortedMap<String, LabRecord> labs = new TreeMap<>();
         labs().forEach(lab -> labs.put(lab, read(lab)));
-        return new Term(roster(), labs);
+        return new Term(roster(), labs, order());
     }
 
     /**
@@ -99,13 +105,13 @@ public record ResultFolder(Path root) {
     }
 
     /** The lab in {@code term}; or a new one, with the seed of the last lab that has been graded. */
-    public LabRecord labOrNew(Term term, String lab) {
+    public LabRecord labOrNew(Term term, String lab, long schedules) {
         if (term.labs().containsKey(lab)) {
             return term.lab(lab);
         }
         LabOptions options = term.labs().isEmpty()
-                ? LabOptions.defaults(lab)
-                : term.lab(term.labs().lastKey()).facts().options().inheritedBy(lab);
+                ? LabOptions.defaults(schedules)
+                : term.lab(term.labs().lastKey()).facts().options().inheritedWith(schedules);
         return new LabRecord(lab, LabFacts.of(options), new LabStore(root.resolve(lab)), name -> false);
     }
 
@@ -143,6 +149,7 @@ public record ResultFolder(Path root) {
                     /.lock
                     /lab[0-9]/
                     /roster.json
+                    /assignments.json
                     /replaced-rosters/
                     /class.toml
                     /exports/
@@ -153,6 +160,9 @@ public record ResultFolder(Path root) {
 
     /** Stores the facts of {@code lab}. The names come first, because a name that is missing counts as removed. */
     public void write(LabRecord lab) {
+        if (LabDescription.find(lab.name()).isEmpty()) {
+            FileAccess.write(root.resolve(lab.name()).resolve(".gitignore"), "*\n");
+        }
         if (!Files.exists(classFile(lab.name()))) { // names without facts would be the folder of an earlier release
             JsonFiles.write(factsFile(lab.name()), lab.facts());
         }
@@ -170,6 +180,27 @@ public record ResultFolder(Path root) {
         }
     }
 
+    /** Stores the order of the assignments, so that no grade depends on a course file outside this folder. */
+    public void writeOrder(Term term) {
+        if (!term.order().isEmpty()) {
+            JsonFiles.write(root.resolve(ORDER), term.order());
+        }
+    }
+
+    private List<String> order() {
+        return JsonFiles.read(root.resolve(ORDER), String[].class)
+                .map(Arrays::asList)
+                .orElse(List.of());
+    }
+
+    /** The assignments that rules may name besides the labs: those of {@code course}, and all that this folder knows. */
+    public List<String> assignmentNames(Course course) {
+        return Stream.of(course.namesInFile(), order(), order().isEmpty() ? List.<String>of() : labs())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
     Optional<Roster> roster() {
         return JsonFiles.read(root.resolve("roster.json"), Roster.class);
     }
@@ -179,10 +210,12 @@ public record ResultFolder(Path root) {
     }
 
     List<String> labs() {
-        return LabDescription.ALL.stream()
-                .map(LabDescription::name)
-                .filter(lab -> Files.exists(classFile(lab)))
-                .toList();
+        return (Files.isDirectory(root) ? FileAccess.list(root) : List.<Path>of())
+                .stream()
+                        .map(folder -> folder.getFileName().toString())
+                        .filter(lab -> Files.exists(classFile(lab))
+                                && (LabDescription.find(lab).isPresent() || Files.exists(factsFile(lab))))
+                        .toList();
     }
 
     ClassList classList(String lab) {

@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
-import io.multiraft.grader.classroom.download.Assignment;
+import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
@@ -39,17 +39,20 @@ public final class ResultMerge {
 
     /** Adds the facts {@code theirs}, which were read from {@code source}. */
     public void add(ResultFolder source, Term theirs) {
-        Term ours = target.read();
+        Term stored = target.read();
+        Term ours = stored.order().containsAll(theirs.order()) ? stored : stored.inOrder(theirs.order());
+        target.writeOrder(ours);
         addRules(source);
         boolean hasLaterLab = ours.labs().isEmpty()
-                || theirs.labs().lastKey().compareTo(ours.labs().lastKey()) > 0;
+                || ours.isBefore(ours.labs().lastKey(), theirs.labs().lastKey());
         theirs.roster()
                 .map(roster -> ours.roster()
                         .map(own -> hasLaterLab ? roster.including(own) : own)
                         .orElse(roster))
                 .ifPresent(target::writeRoster);
         for (LabRecord lab : theirs.labs().values()) {
-            LabRecord own = target.labOrNew(ours, lab.name());
+            LabRecord own =
+                    target.labOrNew(ours, lab.name(), lab.facts().options().schedules());
             List<Attempt> attempts = lab.facts().attempts().stream()
                     .filter(attempt -> attempt.origin().owners().isEmpty()
                             || !Collections.disjoint(lab.membersOf(attempt), lab.submissions()))
@@ -90,7 +93,7 @@ public final class ResultMerge {
 
     private static LabFacts united(LabFacts ours, LabFacts theirs, List<Attempt> attempts) {
         LabFacts withRoster = ours.roster() == null ? theirs : ours;
-        List<Assignment> assignments = Stream.concat(
+        List<AssignedFile> assignments = Stream.concat(
                         theirs.assignments().stream()
                                 .filter(each -> !ours.assignments().contains(each)),
                         ours.assignments().stream())

@@ -2,6 +2,9 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.course.LabStep;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,13 +15,33 @@ import java.util.stream.Collectors;
  * All facts of a class at one moment. Its grades are a function of this and of the instructor's rules.
  *
  * @param roster who is in the class today. The teams of a lab are in {@link LabRecord#roster}
+ * @param labs the graded assignments by name, the earliest first. This package calls each a lab, as its files and options do
+ * @param order the assignments in the course file at the last grading; empty if there was no such file
  */
-public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs) {
+public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, List<String> order) {
+    public Term {
+        // a step that is graded by itself follows its lab
+        SortedMap<String, LabRecord> sorted = new TreeMap<>(Comparator.<String>comparingInt(order::indexOf)
+                .thenComparing(name -> LabStep.find(name).map(LabStep::lab).orElse("") + name));
+        sorted.putAll(labs);
+        labs = sorted;
+    }
+
+    /** This term with the assignments {@code names} of a course file. It keeps its order if there are none. */
+    public Term inOrder(List<String> names) {
+        return names.isEmpty() ? this : new Term(roster, labs, names);
+    }
+
+    /** Whether the assignment {@code first} is due before {@code second}. */
+    public boolean isBefore(String first, String second) {
+        return labs.comparator().compare(first, second) < 0;
+    }
+
     /** This term with other facts of one lab. */
     public Term with(LabRecord lab) {
         SortedMap<String, LabRecord> all = new TreeMap<>(labs);
         all.put(lab.name(), lab);
-        return new Term(roster, all);
+        return new Term(roster, all, order);
     }
 
     /**

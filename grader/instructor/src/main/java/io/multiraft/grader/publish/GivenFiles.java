@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.CourseFile;
+import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
@@ -23,12 +26,18 @@ public final class GivenFiles {
     private static final Pattern SOURCE =
             Pattern.compile("lab\\d-\\w+/src/main/(?!java/io/multiraft/lab\\d/).*\\.(java|proto)");
 
+    private static final String OTHER_POINTS = ", so students may see other points than you; enter ./lab course update";
+
+    /** The files that decide the points. */
+    private static final List<String> COURSE = List.of(Course.PATH, Points.PROPERTIES);
+
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
     /** Finds the given code in {@code files}, which maps the paths in a student's repository to file contents. */
     GivenFiles(SortedMap<String, byte[]> files) {
         files.forEach((name, content) -> {
             if (isGivenSource(name)
+                    || isOfCourse(name)
                     || name.endsWith("pom.xml")
                     || name.matches("lab(\\.cmd)?")
                     || name.endsWith(".jar")) {
@@ -79,12 +88,16 @@ public final class GivenFiles {
         List<String> problems = new ArrayList<>();
         files.forEach((name, expected) -> {
             Path file = repository.resolve(name);
+            String advice = isOfCourse(name) ? OTHER_POINTS : "";
             if (!Files.isRegularFile(file)) {
-                problems.add(name + " is missing");
+                problems.add(name + " is missing" + advice);
             } else if (!isUnchanged(name, expected, FileAccess.readBytes(file))) {
-                problems.add(name + " was changed");
+                problems.add(name + " was changed" + advice);
             }
         });
+        COURSE.stream()
+                .filter(name -> !files.containsKey(name) && Files.exists(repository.resolve(name)))
+                .forEach(name -> problems.add(name + " is not in your own repository" + OTHER_POINTS));
         for (String module : modules()) {
             if (Files.isDirectory(repository.resolve(module).resolve("src/main"))) {
                 sources(repository, module).stream()
@@ -93,6 +106,10 @@ public final class GivenFiles {
             }
         }
         return problems;
+    }
+
+    private static boolean isOfCourse(String name) {
+        return COURSE.contains(name) || name.startsWith(CourseFile.PUZZLES + "/");
     }
 
     private Set<String> modules() {

@@ -1,46 +1,123 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import com.google.common.collect.Maps;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Publication;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.load.CompiledPackage;
-import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleCode;
+import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.text.Text;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 
-/** Creates the jars with which instructors publish the reference of a lab after its deadline. */
+/** Creates the jars with which instructors publish the reference after the deadline of each assignment. */
 public final class PublishedReference {
+    private static final String PACKAGES = "io/multiraft/solutions/";
+    private static final Pattern ENTRY =
+            Pattern.compile("(" + PACKAGES + "lab\\d|puzzles)/(.*\\.class|" + ReferenceJar.WITHHELD + ")");
+
     private PublishedReference() {}
 
     /**
-     * The compiled reference of {@code lab} as a jar, with the faulty systems of its puzzles. It contains
-     * neither local variable names nor line numbers.
+     * The jar of each of the {@code publications}, with the faulty systems of the puzzles that can be played from then on.
      *
      * @param home root of the repository, which must contain the reference
+     * @param onWarning is told of each puzzle that is left out, because its patch does not fit the reference
      */
-    public static byte[] jar(Path home, String lab, Consumer<String> onWarning) {
-        return jar(home, lab, new PuzzleCode(home).publishedFiles(lab, onWarning));
+    public static Map<Publication, byte[]> jars(Path home, List<Publication> publications, Consumer<String> onWarning) {
+        List<Puzzle> puzzles = new Puzzles(home).all();
+        PuzzleCode code = new PuzzleCode(home);
+        Map<String, Map<String, byte[]>> compiled = new HashMap<>();
+        return Maps.toMap(publications, publication -> {
+            List<String> steps = LabStep.namesOf(publication.steps());
+            Map<String, byte[]> faultySystems = new HashMap<>();
+            for (Puzzle puzzle : puzzles) {
+                if (publication.steps().containsAll(puzzle.neededSteps())
+                        && (publication.labs().contains(puzzle.lab()) || !compiled.containsKey(puzzle.name()))) {
+                    try {
+                        faultySystems.putAll(compiled.computeIfAbsent(
+                                puzzle.name(), name -> code.publishedFiles(puzzle, step -> !steps.contains(step))));
+                    } catch (IllegalArgumentException e) {
+                        onWarning.accept(Text.format("usage.warning", publication.fileName() + ": " + e.getMessage()));
+                    }
+                }
+            }
+            return jar(home, publication, faultySystems);
+        });
     }
 
-    static byte[] jar(Path home, String lab, Map<String, byte[]> faultySystems) {
-        Layer layer = Layer.firstOf(lab);
-        CompiledPackage compiled = new LayerCompiler(home).compile(ImplementationChoice.all("reference"), layer);
-        SortedMap<String, byte[]> classes = new TreeMap<>();
+    /** The jar contains neither local variable names nor line numbers. */
+    static byte[] jar(Path home, Publication publication, Map<String, byte[]> faultySystems) {
         SortedMap<String, byte[]> files = new TreeMap<>(faultySystems);
-        files.putAll(FileAccess.readAll(Path.of(compiled.folder())));
-        files.forEach((name, content) -> {
-            if (name.endsWith(".class")) {
-                classes.put(name, withoutDebugInformation(content));
-            }
-        });
-        return new Jar(classes).toBytes();
+        publication.labs().forEach(lab -> files.putAll(compile(home, lab, publication.withheldFrom(lab))));
+        files.keySet().removeIf(name -> !name.endsWith(".class"));
+        files.replaceAll((name, content) -> withoutDebugInformation(content));
+        publication
+                .labs()
+                .forEach(lab -> files.put(
+                        PACKAGES + lab + "/" + ReferenceJar.WITHHELD,
+                        String.join("\n", publication.withheldFrom(lab)).getBytes(StandardCharsets.UTF_8)));
+        return new Jar(files).toBytes();
+    }
+
+    private static Map<String, byte[]> compile(Path home, String lab, List<String> withheld) {
+        try (TemporaryFolder sources = new TemporaryFolder("lab-reference-")) {
+            Skeleton.referenceFiles(home, lab)
+                    .forEach(file -> FileAccess.write(
+                            sources.path().resolve(file.path()),
+                            Skeleton.sourceWithout(withheld::contains, file.path(), file.source())));
+            SourceTree tree = SourceTree.of(sources.path(), "reference", Layer.firstOf(lab));
+            return FileAccess.readAll(
+                    Path.of(new LayerCompiler(home).compile(tree).folder()));
+        }
+    }
+
+    /**
+     * The steps that {@code file} was made to publish; none if it is not such a jar. A jar of an earlier release stands for the
+     * required steps of its lab, although it has all the code of this package.
+     */
+    static List<LabStep> stepsIn(byte[] file) {
+        Jar jar = Jar.of(file);
+        if (!jar.entries().keySet().stream().allMatch(ENTRY.asMatchPredicate())) {
+            return List.of();
+        }
+        return LabStep.ALL.stream()
+                .filter(step -> {
+                    String folder = PACKAGES + step.lab() + "/";
+                    byte[] withheld = jar.entries().get(folder + ReferenceJar.WITHHELD);
+                    return withheld == null
+                            ? jar.containsPrefix(folder) && (!step.optional() || step.isWarmUp())
+                            : !new String(withheld, StandardCharsets.UTF_8).contains(step.name());
+                })
+                .toList();
+    }
+
+    /** The steps that a jar of an earlier release has besides its {@link #stepsIn}. */
+    static List<LabStep> surplusIn(byte[] file) {
+        List<LabStep> steps = stepsIn(file);
+        return Jar.of(file).entries().keySet().stream().anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD))
+                ? List.of()
+                : LabStep.ALL.stream()
+                        .filter(step -> !steps.contains(step)
+                                && steps.stream().map(LabStep::lab).anyMatch(step::changes))
+                        .toList();
     }
 
     private static byte[] withoutDebugInformation(byte[] classFile) {

@@ -25,7 +25,7 @@ public final class ReleasedFiles {
     }
 
     /** A hash of a text file that does not depend on its line ends. */
-    static String hash(byte[] content) {
+    public static String hash(byte[] content) {
         return Hashing.sha256()
                 .hashString(TextFile.decode(content).text().stripTrailing(), StandardCharsets.UTF_8)
                 .toString()

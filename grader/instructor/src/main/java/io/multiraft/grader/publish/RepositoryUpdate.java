@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
-import io.multiraft.grader.course.PointsFile;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class RepositoryUpdate {
                 .map(file -> FileAccess.relativePath(folder, file))
                 .filter(name -> name.startsWith("grader/lib/") || GivenFiles.isGivenSource(name))
                 .forEach(this::removeIfObsolete);
-        Stream.of(PointsFile.PATH, "grader/classes.txt").forEach(this::removeIfObsolete);
+        Stream.of(Course.PATH, Points.PROPERTIES, "grader/classes.txt").forEach(this::removeIfObsolete);
         published.keySet().stream()
                 .sorted()
                 .filter(name -> !STUDENT_FILE.matcher(name).matches()

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.CourseFile;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.course.PointsFile;
+import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -76,6 +76,7 @@ public final class StudentRepository {
     private final Path home;
     private final List<String> labs;
     private final Language language;
+    private final TestCatalogue catalogue;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
     /**
@@ -89,6 +90,7 @@ public final class StudentRepository {
         this.home = home;
         this.labs = labs;
         this.language = language;
+        catalogue = new TestCatalogue(home);
         if (language != Language.ENGLISH) {
             add(LANGUAGE, language.code() + "\n");
         }
@@ -96,8 +98,8 @@ public final class StudentRepository {
         addCode();
         addToolFiles();
         addDocuments();
-        addPoints();
-        Puzzles.files(home).forEach(file -> copy(FileAccess.relativePath(home, file), text -> text));
+        addCourse();
+        CourseFile.puzzleFiles(home).forEach(file -> copy(FileAccess.relativePath(home, file), text -> text));
         addTestKit();
     }
 
@@ -182,15 +184,13 @@ public final class StudentRepository {
         }
     }
 
-    /** Students see the points that their instructor has chosen, but not the names of hidden tests. */
-    private void addPoints() {
-        if (Files.exists(home.resolve(PointsFile.PATH))) {
-            Set<String> hidden = new TestCatalogue(home).hiddenNames();
-            copy(
-                    PointsFile.PATH,
-                    text -> text.lines()
-                            .filter(line -> hidden.stream().noneMatch(name -> line.matches(".*\\b" + name + "\\b.*")))
-                            .collect(Collectors.joining("\n", "", "\n")));
+    private void addCourse() {
+        StudentCourse course = new StudentCourse(home, catalogue);
+        if (catalogue.course().hasFile()) {
+            add(Course.PATH, course.courseFile());
+        }
+        if (Files.exists(home.resolve(Points.PROPERTIES))) {
+            add(Points.PROPERTIES, course.pointsOfTests(Points.PROPERTIES));
         }
     }
 
@@ -201,21 +201,20 @@ public final class StudentRepository {
                 .replaceAll(",(\\s*])", "$1");
     }
 
-    /** False if {@code text} names an IDE task "Grade STEP" for a lab that is not in {@link #labs}. */
+    /** False if {@code text} names an IDE task "Grade STEP" for a step that these students do not have. */
     private boolean isForStudents(String text) {
         return LabStep.ALL.stream()
-                .filter(step -> !labs.contains(step.lab()))
+                .filter(step -> !labs.contains(step.lab()) || catalogue.course().leavesOut(step.name()))
                 .noneMatch(step -> text.contains("Grade " + step.name()));
     }
 
     private void addDocuments() {
         addPage(
                 "README.md",
-                FileAccess.resource(StudentRepository.class, "student-readme" + language.suffix() + ".md")
+                readme("student-readme")
+                        .replace("{assignments}\n", new StudentCourse(home, catalogue).readmeSection(language))
                         .replace("{labs}\n", labRows()));
-        addPage(
-                "reference/README.md",
-                FileAccess.resource(StudentRepository.class, "reference-readme" + language.suffix() + ".md"));
+        addPage("reference/README.md", readme("reference-readme"));
         for (String lab : labs) {
             String module = Skeleton.of(home, lab).module();
             String translation = module + "/README." + Language.CHINESE.tag() + ".md";
@@ -238,6 +237,11 @@ public final class StudentRepository {
                     .forEach(picture -> copy(picture, svg -> svg));
             add(page, StudentText.withoutDeadLinks(page, text, this::exists));
         }
+    }
+
+    private String readme(String name) {
+        return FileAccess.resource(StudentRepository.class, name + language.suffix() + ".md")
+                .replace("{first}", catalogue.course().assignments().get(0).name());
     }
 
     /** The grader links to the pages in the language of each student, so the repository has both. */

@@ -74,8 +74,12 @@ final class Instructor {
         write("results/class.toml", lines);
     }
 
+    private static String packageOf(String assignment) {
+        return assignment.startsWith("lab") ? assignment : "lab3";
+    }
+
     private static String source(String lab, int points) {
-        return "package io.multiraft." + lab + "; class A {} // " + points + " points";
+        return "package io.multiraft." + packageOf(lab) + "; class A {} // " + points + " points";
     }
 
     void put(String name, int points) {
@@ -91,7 +95,7 @@ final class Instructor {
 
     void correct(String lab, String student, int points) {
         write(
-                "results/" + lab + "/sources/" + student + "/" + StudentCode.folderOf(lab) + "A.java",
+                "results/" + lab + "/sources/" + student + "/" + StudentCode.folderOf(packageOf(lab)) + "A.java",
                 source(lab, points));
     }
 
@@ -142,7 +146,9 @@ final class Instructor {
         ResultFolder results = new ResultFolder(path("results"));
         return GradeTable.of(
                 results.read(),
-                Files.exists(results.rulesFile()) ? GradingRules.read(results.rulesFile()) : GradingRules.NONE);
+                Files.exists(results.rulesFile())
+                        ? GradingRules.read(results.rulesFile(), results.read().order())
+                        : GradingRules.NONE);
     }
 
     /** The cells of {@code lab} in the table, separated by commas. */
@@ -170,6 +176,16 @@ final class Instructor {
         @Override
         public long maxPoints() {
             return 100;
+        }
+
+        @Override
+        public long defaultSchedules() {
+            return 1;
+        }
+
+        @Override
+        public List<String> warnings() {
+            return List.of();
         }
 
         @Override

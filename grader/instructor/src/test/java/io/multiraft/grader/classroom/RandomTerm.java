@@ -20,7 +20,11 @@ import java.util.stream.IntStream;
 final class RandomTerm {
     private final Instructor you;
     private final Random random;
-    private final TermModel model = new TermModel();
+    private final TermModel model;
+
+    /** The two assignments, the earlier one first. With a course file, both have steps of lab 3. */
+    private final List<String> names;
+
     private final Map<String, List<TermModel.Upload>> downloads = new HashMap<>();
     private final List<Integer> unusedCode =
             new ArrayList<>(IntStream.rangeClosed(0, 100).boxed().toList());
@@ -33,14 +37,23 @@ final class RandomTerm {
         you = new Instructor(folder);
         random = new Random(seed);
         Collections.shuffle(unusedCode, random);
+        names = random.nextInt(3) == 0 ? List.of("lab3", "lab4") : List.of("week9", "week10");
+        model = new TermModel(names);
+        if (names.contains("week9")) {
+            String steps = random.nextBoolean() ? "steps" : "bonus";
+            you.write(
+                    "grader/course.toml",
+                    "given = ['lab1', 'lab2']",
+                    "assignments = [{ name = 'week9', steps = '3A' }, { name = 'week10', " + steps + " = '3B' }]");
+        }
         you.rules(
-                "deadlines = { lab3 = '2027-03-01 UTC', lab4 = '2027-03-01 UTC' }",
+                "deadlines = { %s = '2027-03-01 UTC', %s = '2027-03-01 UTC' }".formatted(names.get(0), names.get(1)),
                 "late = { percent-per-day = 10, free-days = 1, max-days = 3 }");
     }
 
     void step() {
-        String lab = random.nextBoolean() ? "lab3" : "lab4";
-        String other = "results/" + (lab.equals("lab3") ? "lab4" : "lab3");
+        String lab = names.get(random.nextInt(2));
+        String other = "results/" + names.get(1 - names.indexOf(lab));
         Map<String, String> untouched = withoutReports(other);
         int kind = random.nextInt(model.labs.containsKey(lab) ? 7 : 4);
         switch (kind) {

@@ -34,7 +34,11 @@ final class TermModel {
     /** {@code upload} is null if nothing was handed in. */
     record Grade(Upload upload, String cell) {}
 
-    final SortedMap<String, Lab> labs = new TreeMap<>();
+    final SortedMap<String, Lab> labs;
+
+    TermModel(List<String> order) {
+        labs = new TreeMap<>(Comparator.comparing(order::indexOf));
+    }
 
     Map<String, Grade> grades(int student) {
         Map<String, Grade> grades = new TreeMap<>();

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.testing.SampleFiles;
 import java.util.stream.IntStream;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
@@ -32,9 +33,13 @@ class TermPropertyTest {
     }
 
     private static void play(long seed, int commands) {
+        String home = SampleFiles.HOME.toString();
         try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
+            System.setProperty("lab.home", folder.path().toString());
             RandomTerm term = new RandomTerm(folder.path(), seed);
             IntStream.range(0, commands).forEach(command -> term.step());
+        } finally {
+            System.setProperty("lab.home", home);
         }
     }
 }

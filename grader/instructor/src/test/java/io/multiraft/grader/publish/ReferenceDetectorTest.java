@@ -3,6 +3,8 @@ package io.multiraft.grader.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.Publication;
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
@@ -11,6 +13,7 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReferenceDetectorTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final ReferenceDetector DETECTOR = new ReferenceDetector(HOME);
+    private static final Publication FIRST = Publication.of(Course.of(HOME)).get(0);
 
     private static List<String> find(String text) {
         return DETECTOR.findIn("file", text.getBytes(StandardCharsets.UTF_8));
@@ -58,8 +62,9 @@ class ReferenceDetectorTest {
     @Tag("ci")
     void aFaultySystemIsCodeOfTheReferenceAndRunsFromItsJar(@TempDir Path student) {
         Puzzle puzzle = new Puzzles(HOME).named("two-votes");
-        SortedMap<String, byte[]> faulty = new PuzzleCode(HOME).publishedFiles(puzzle);
-        FileAccess.write(student.resolve("reference/lab1-reference.jar"), PublishedReference.jar(HOME, "lab1", faulty));
+        SortedMap<String, byte[]> faulty =
+                new PuzzleCode(HOME).publishedFiles(puzzle, FIRST.withheldFrom("lab1")::contains);
+        FileAccess.write(student.resolve("reference/lab1-reference.jar"), PublishedReference.jar(HOME, FIRST, faulty));
         RunFile run = RunFile.read(HOME.resolve(puzzle.referenceAnswerPath()));
 
         assertThat(DETECTOR.findIn("x", new Jar(faulty).toBytes())).isNotEmpty();
@@ -108,8 +113,35 @@ class ReferenceDetectorTest {
 
     @Test
     void compiledCodeIsFoundWithoutDebugInformation() {
-        byte[] jar = PublishedReference.jar(HOME, "lab1", Map.of());
+        byte[] jar = PublishedReference.jar(HOME, FIRST, Map.of());
         assertThat(DETECTOR.findIn("x", jar))
                 .anyMatch(line -> line.contains("the compiled method io.multiraft.solutions.lab1.RaftNode."));
+    }
+
+    @Test
+    void theReferenceOfLab1HasNoCodeOfLaterSteps() {
+        Jar jar = Jar.of(PublishedReference.jar(HOME, FIRST, Map.of()));
+
+        assertThat(DETECTOR.findIn("x", jar.toBytes()))
+                .noneMatch(line -> line.matches(".*(PendingReads|PreVote|CheckQuorum|LeadershipTransfer|Member).*"));
+        assertThat(SampleFiles.text(jar.entries().get("io/multiraft/solutions/lab1/RaftNode.class")))
+                .doesNotContain("ReadIndex$NotLeader", "pendingReads");
+    }
+
+    @Test
+    void anOlderVersionOfAPublishedReferenceIsALeakOnlyAfterItsRemoval(@TempDir Path labs) throws Exception {
+        Path jar = labs.resolve("reference/lab1-reference.jar");
+        Jar content = Jar.of(PublishedReference.jar(HOME, FIRST, Map.of()));
+        FileAccess.write(
+                jar, content.without(name -> name.endsWith("Quorum.class")).toBytes());
+        new ProcessBuilder("git", "init", labs.toString()).start().waitFor();
+        new ProcessBuilder("git", "-C", labs.toString(), "add", "-f", ".")
+                .start()
+                .waitFor();
+        FileAccess.write(jar, content.toBytes());
+
+        assertThat(new LeakSearch(HOME, labs, note -> {}).leaks()).isEmpty();
+        Files.delete(jar);
+        assertThat(new LeakSearch(HOME, labs, note -> {}).leaks()).hasSize(1);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
 import io.multiraft.grader.load.Layer;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,6 +35,8 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
 
     /** All labs on the class path, in the order in which students do them. */
     public static final List<LabDescription> ALL = findAll();
+
+    static final List<String> NAMES = Lists.transform(ALL, LabDescription::name);
 
     private static List<LabDescription> findAll() {
         String resource = LabDescription.class.getPackageName().replace('.', '/') + "/lab.toml";
@@ -67,12 +71,19 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
     /** The steps, in the order in which students do them. */
     public List<LabStep> steps() {
         // not created with the description, because the initialiser of LabStep reads ALL
-        return Streams.stream(table.required("steps"))
-                .map(step -> stepOf(table, step))
-                .toList();
+        List<LabStep> steps = new ArrayList<>();
+        List<String> previous = List.of();
+        for (JsonNode step : table.required("steps")) {
+            steps.add(stepOf(
+                    table,
+                    step,
+                    step.has("buildsOn") ? strings(step.get("buildsOn")).toList() : previous));
+            previous = List.of(step.get("name").asText());
+        }
+        return steps;
     }
 
-    private static LabStep stepOf(JsonNode lab, JsonNode step) {
+    private static LabStep stepOf(JsonNode lab, JsonNode step, List<String> buildsOn) {
         String name = step.required("name").asText();
         Map<String, String> rules = new LinkedHashMap<>();
         step.path("rules")
@@ -85,6 +96,7 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
                 (step.has("handout") ? step : lab).get("handout").asText() + "#"
                         + step.required("section").asText(),
                 step.path("optional").asBoolean(),
+                buildsOn,
                 strings(step.path("needs")).toList(),
                 Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())),
                 Collections.unmodifiableMap(rules));

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A step of a lab, as its {@link LabDescription} has it. Each step is written and graded separately.
@@ -15,8 +17,9 @@ import java.util.Optional;
  * @param name for example {@code 1A}
  * @param lab name of the lab that the step belongs to
  * @param handout section of the handout about this step; the key {@code handout} of a step names a page of its own
- * @param optional whether the step is graded only when it is named, and never counts for its lab
- * @param needs the steps of earlier labs that this step depends on; if there are none, it depends on all of them
+ * @param optional whether the step counts only if a {@link Course} file says so
+ * @param buildsOn the steps without whose code the tests of this step cannot pass; by default, the lab's previous step
+ * @param needs the steps that a student's earlier lab must pass to be used for this step; if there are none, all
  * @param extendsLayer a layer of an earlier lab that students extend in this step, so that the reference's cannot
  *     replace it
  * @param rules a few words for each rule, by a name like {@code 1A.9}. A demand that the handout does not number has a
@@ -27,6 +30,7 @@ public record LabStep(
         String lab,
         String handout,
         boolean optional,
+        List<String> buildsOn,
         List<String> needs,
         Optional<Layer> extendsLayer,
         Map<String, String> rules) {
@@ -84,15 +88,30 @@ public record LabStep(
         return Text.of(lab + ".step." + name);
     }
 
-    /**
-     * The next required step; empty if there is none, or if its handout is not in the repository {@code home}. A
-     * repository for students may leave out the later labs.
-     */
-    public Optional<LabStep> next(Path home) {
-        return ALL.stream()
-                .skip(ALL.indexOf(this) + 1L)
-                .filter(step -> !step.optional)
-                .findFirst()
-                .filter(step -> Files.exists(home.resolve(step.page())));
+    /** All steps that this one builds on, directly or not, in their usual order. */
+    public List<LabStep> prerequisites() {
+        Set<String> names = new HashSet<>(buildsOn);
+        for (LabStep earlier : Lists.reverse(ALL)) {
+            if (names.contains(earlier.name)) {
+                names.addAll(earlier.buildsOn);
+            }
+        }
+        return ALL.stream().filter(step -> names.contains(step.name)).toList();
+    }
+
+    /** The prerequisites in the packages that this step changes. The reference cannot stand in for them. */
+    public List<LabStep> ownPrerequisites() {
+        return prerequisites().stream().filter(step -> changes(step.lab)).toList();
+    }
+
+    /** Whether this step has code in the package of the lab {@code labName}. */
+    public boolean changes(String labName) {
+        return lab.equals(labName)
+                || extendsLayer.filter(layer -> layer.belongsTo(labName)).isPresent();
+    }
+
+    /** The names of {@code steps}, in their usual order. */
+    public static List<String> namesOf(Collection<LabStep> steps) {
+        return ALL.stream().filter(steps::contains).map(LabStep::name).toList();
     }
 }

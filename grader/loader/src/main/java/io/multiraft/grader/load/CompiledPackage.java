@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import io.multiraft.grader.files.FileAccess;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * The compiled classes of one lab of one implementation; they may contain several {@link Layer}s.
@@ -19,5 +22,13 @@ public record CompiledPackage(String folder, String packageName) {
 
     boolean wasPublished() {
         return (folder + File.separator).contains(PUBLISHED + File.separator); // puzzles are in subfolders
+    }
+
+    /** Whether this is a published reference without the code of {@code step}. */
+    boolean lacks(String step) {
+        Path list = Path.of(folder, packageName.replace('.', '/'), ReferenceJar.WITHHELD);
+        return wasPublished()
+                && Files.exists(list)
+                && FileAccess.read(list).lines().anyMatch(step::equals);
     }
 }

@@ -59,7 +59,10 @@ public final class Implementations {
         return type -> {
             CompiledPackage classes = packageOf.apply(Layer.providing(type));
             boolean showsFields = !classes.belongsToReference() || (showsReference && !classes.wasPublished());
-            return packages.loader(classes, showsFields).createFactory(type);
+            Object factory = packages.loader(classes, showsFields).createFactory(type);
+            return factory instanceof ServiceFactory services
+                    ? ReadsThroughLog.ifNeeded(services, packageOf.apply(Layer.RAFT))
+                    : factory;
         };
     }
 

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -97,6 +98,11 @@ public final class LayerCompiler {
                 || !SourceTree.ofReference(home, layer).files().isEmpty();
     }
 
+    /** The names of the steps that the published reference of {@code layer} lacks. */
+    public List<String> withheldSteps(Layer layer) {
+        return publishedReference(REFERENCE, layer).map(ReferenceJar::withheld).orElse(List.of());
+    }
+
     /** Whether the chosen implementation contains the warm-up. */
     public boolean hasWarmUp(ImplementationChoice choice) {
         String implementation = choice.of(Layer.RAFT);
@@ -107,8 +113,7 @@ public final class LayerCompiler {
 
     /** The published jar of the reference; empty if another implementation was chosen, or if there is no jar. */
     private Optional<ReferenceJar> publishedReference(String implementation, Layer layer) {
-        return Optional.of(ReferenceJar.in(home, layer.lab()))
-                .filter(jar -> implementation.equals(REFERENCE) && jar.exists());
+        return implementation.equals(REFERENCE) ? ReferenceJar.in(home, layer.lab()) : Optional.empty();
     }
 
     /**
@@ -129,13 +134,22 @@ public final class LayerCompiler {
                     : Sets.filter(
                             SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer)),
                             step -> !isOptional.test(step));
-            if (!unfinished.isEmpty() && hasReference(layer)) {
+            if (!unfinished.isEmpty()
+                    && hasReference(layer)
+                    && !withheldSteps(layer).containsAll(unfinished)) {
                 completed = completed.with(layer, REFERENCE);
                 notices.add(Text.format("load.running-reference", layer.lab(), Text.list(unfinished)));
             }
         }
         notices.forEach(onNotice);
         return completed;
+    }
+
+    /** The steps for which the chosen implementation of {@code layer} is still unwritten. */
+    public Collection<String> unfinishedSteps(ImplementationChoice choice, Layer layer) {
+        return choice.of(layer).equals(REFERENCE)
+                ? withheldSteps(layer)
+                : SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer));
     }
 
     /** The methods of {@code step} that are still to be written; the reference has none. */
@@ -183,17 +197,14 @@ public final class LayerCompiler {
     }
 
     /** The packages in {@code folder} of a published reference, which has a subfolder with the name of each. */
-    public List<CompiledPackage> extract(Path file, String folder) {
-        ReferenceJar jar = new ReferenceJar(file, folder.replace('/', '.'));
-        Path root = Path.of(
-                cached(jar.packageName(), jar.hash() + CompiledPackage.PUBLISHED, jar::extractClasses)
-                        .folder(),
-                folder);
-        return (Files.isDirectory(root) ? FileAccess.list(root) : List.<Path>of())
-                .stream()
-                        .map(classes -> new CompiledPackage(
-                                classes.toString(), classes.getFileName().toString()))
-                        .toList();
+    public List<CompiledPackage> extract(String folder) {
+        return ReferenceJar.withPackage(home, folder.replace('/', '.'))
+                .limit(1)
+                .map(jar -> cached(jar.packageName(), jar.hash() + CompiledPackage.PUBLISHED, jar::extract))
+                .flatMap(root -> FileAccess.list(Path.of(root.folder(), folder)).stream())
+                .map(classes -> new CompiledPackage(
+                        classes.toString(), classes.getFileName().toString()))
+                .toList();
     }
 
     /** Writes the classes of a package into a folder. */

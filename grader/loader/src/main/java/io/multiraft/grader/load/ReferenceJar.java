@@ -7,17 +7,24 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
 /**
- * The compiled reference of one lab. Instructors publish this file after the deadline of the lab, and students put it
- * into the folder {@code reference} of their repository.
+ * The compiled reference of one lab in a jar. Instructors publish such a file after the deadline of an assignment, in the
+ * folder {@code reference} of the students' repository. It may have several labs, and they may lack steps.
  *
- * @param file the jar, which may be missing
+ * @param file the jar
  * @param packageName package of the reference of the lab
  */
 public record ReferenceJar(Path file, String packageName) {
@@ -26,23 +33,55 @@ public record ReferenceJar(Path file, String packageName) {
     /** Name of the folder for these jars in a student's repository. */
     public static final String FOLDER = "reference";
 
-    /** Name of the jar for {@code lab}, for example {@code lab1-reference.jar}. */
-    public static String fileName(String lab) {
-        return lab + "-reference.jar";
+    /** The file in the folder of a package that lists the steps which it lacks. Jars of earlier releases lack no step. */
+    public static final String WITHHELD = "withheld.txt";
+
+    /** Name of the jar for {@code assignment}, for example {@code lab1-reference.jar}. */
+    public static String fileName(String assignment) {
+        return assignment + "-reference.jar";
     }
 
-    /** The jar for {@code lab} in the student's repository {@code home}. */
-    static ReferenceJar in(Path home, String lab) {
-        return new ReferenceJar(home.resolve(FOLDER).resolve(fileName(lab)), SourceTree.REFERENCE_PACKAGES + lab);
+    /** The files in {@code folder} that are named like a published reference. */
+    public static List<Path> filesIn(Path folder) {
+        return (Files.isDirectory(folder) ? FileAccess.list(folder) : List.<Path>of())
+                .stream()
+                        .filter(file -> Files.isRegularFile(file)
+                                && file.getFileName().toString().matches(fileName("[^.].*")))
+                        .toList();
     }
 
-    /** Whether {@code path}, relative to a repository, is that of a published reference. */
-    public static boolean isPathOfJar(String path) {
-        return path.matches(FOLDER + "/" + fileName("lab\\d"));
+    /** Of the jars in the student's repository {@code home}, the one with the most steps of {@code lab}. */
+    static Optional<ReferenceJar> in(Path home, String lab) {
+        return withPackage(home, SourceTree.REFERENCE_PACKAGES + lab)
+                .min(Comparator.comparing(jar -> jar.withheld().size()));
     }
 
-    boolean exists() {
-        return Files.isRegularFile(file);
+    static Stream<ReferenceJar> withPackage(Path home, String packageName) {
+        return filesIn(home.resolve(FOLDER)).stream()
+                .map(file -> new ReferenceJar(file, packageName))
+                .filter(jar -> jar.read(
+                        zip -> zip.stream().anyMatch(entry -> entry.getName().startsWith(jar.prefix()))));
+    }
+
+    /** The names of the steps that the package lacks. */
+    List<String> withheld() {
+        return read(zip -> Stream.ofNullable(zip.getEntry(prefix() + WITHHELD))
+                .map(entry ->
+                        FileAccess.unchecked(() -> zip.getInputStream(entry).readAllBytes()))
+                .flatMap(list -> new String(list, StandardCharsets.UTF_8).lines())
+                .toList());
+    }
+
+    private <T> T read(Function<ZipFile, T> query) {
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            return query.apply(zip);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(Text.format("load.damaged-reference", file), e);
+        }
+    }
+
+    private String prefix() {
+        return packageName.replace('.', '/') + "/";
     }
 
     /** A hash of the content. */
@@ -51,35 +90,19 @@ public record ReferenceJar(Path file, String packageName) {
                 MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString().substring(0, 16));
     }
 
-    /**
-     * Extracts the classes into {@code folder}.
-     *
-     * @throws ImplementationException if the jar contains no reference of this lab
-     */
+    /** Extracts the classes into {@code folder}. */
     void extract(Path folder) throws IOException {
-        if (extractClasses(folder) == 0) {
-            throw new ImplementationException(
-                    ImplementationException.Kind.NOT_FOUND, Text.of("load.empty-reference", file, packageName));
-        }
-    }
-
-    /** Extracts the classes into {@code folder}, and returns their number. */
-    int extractClasses(Path folder) throws IOException {
-        String prefix = packageName.replace('.', '/') + "/";
-        int classes = 0;
         try (InputStream content = Files.newInputStream(file);
                 ZipInputStream jar = new ZipInputStream(content)) {
             for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
                 Path target = folder.resolve(entry.getName()).normalize();
-                if (entry.getName().startsWith(prefix)
-                        && entry.getName().endsWith(CLASS_SUFFIX)
+                if (entry.getName().startsWith(prefix())
+                        && (entry.getName().endsWith(CLASS_SUFFIX) || target.endsWith(WITHHELD))
                         && target.startsWith(folder)) {
                     Files.createDirectories(target.getParent());
                     Files.copy(jar, target, StandardCopyOption.REPLACE_EXISTING);
-                    classes++;
                 }
             }
         }
-        return classes;
     }
 }

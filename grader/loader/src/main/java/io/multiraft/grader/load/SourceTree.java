@@ -50,14 +50,17 @@ public record SourceTree(Path root, String packageName) {
             throw new ImplementationException(
                     ImplementationException.Kind.NOT_FOUND,
                     implementation.equals("reference")
-                            ? Text.of(
-                                    "load.no-reference",
-                                    layer.lab(),
-                                    ReferenceJar.fileName(layer.lab()),
-                                    ReferenceJar.FOLDER)
+                            ? noReference(home, layer.lab())
                             : Text.of("load.no-sources", layer.label(), tree.folder()));
         }
         return tree;
+    }
+
+    /** With a course file, the jars are not named after the labs. */
+    private static Text noReference(Path home, String lab) {
+        return Files.exists(home.resolve("grader/course.toml"))
+                ? Text.of("load.no-reference-in-course", lab, ReferenceJar.FOLDER)
+                : Text.of("load.no-reference", lab, ReferenceJar.fileName(lab), ReferenceJar.FOLDER);
     }
 
     static SourceTree ofReference(Path home, Layer layer) {

@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +50,11 @@ public record Skeleton(String module, Map<String, String> files) {
 
     /** The reference solution of {@code lab} without the steps after {@code lastStep}, for example {@code 1B}. */
     public static Skeleton upTo(String lastStep, Path home, String lab) {
+        return without(step -> step.compareTo(lastStep) > 0, home, lab);
+    }
+
+    /** The reference solution of {@code lab} without the steps for which {@code isOmitted} is true. */
+    public static Skeleton without(Predicate<String> isOmitted, Path home, String lab) {
         SourceTree reference = new SourceTree(home.resolve(SOLUTIONS), SOLUTIONS_PACKAGE + lab);
         String packageName = "io.multiraft." + lab;
         Map<String, String> files = new TreeMap<>();
@@ -56,7 +62,7 @@ public record Skeleton(String module, Map<String, String> files) {
             String name = reference.folder().relativize(file).toString().replace('\\', '/');
             String text = name.endsWith("package-info.java")
                     ? packageInfo(lab, packageName)
-                    : skeletonText(reference, file, lastStep, packageName);
+                    : skeletonText(reference, file, isOmitted, packageName);
             files.put("src/main/java/" + packageName.replace('.', '/') + "/" + name, text);
         }
         return new Skeleton(moduleOf(home, lab), files);
@@ -116,10 +122,19 @@ public record Skeleton(String module, Map<String, String> files) {
                 .map(path -> path.getFileName().toString());
     }
 
-    private static String skeletonText(SourceTree reference, Path file, String lastStep, String packageName) {
+    private static String skeletonText(
+            SourceTree reference, Path file, Predicate<String> isOmitted, String packageName) {
         String name = reference.root().relativize(file).toString();
         String source = TextFile.read(file).replace(reference.packageName(), packageName);
-        return SourceCleanup.cleanUp(StepRegions.strip(name, source, step -> step.compareTo(lastStep) > 0));
+        return sourceWithout(isOmitted, name, source);
+    }
+
+    /** The {@code source} of the reference's file {@code name} without the steps for which {@code isOmitted} is true. */
+    public static String sourceWithout(Predicate<String> isOmitted, String name, String source) {
+        // the comment of a package explains the markers
+        return name.endsWith("package-info.java")
+                ? source
+                : SourceCleanup.cleanUp(StepRegions.strip(name, source, isOmitted));
     }
 
     private static String packageInfo(String lab, String packageName) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -53,6 +54,12 @@ public final class PatchedReference {
      */
     public synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder)
             throws BadPatchException {
+        return compile(patch, lab, folder, (name, source) -> source);
+    }
+
+    /** The same, where {@code edit} gets the name and the patched text of each file of the reference, and changes the text. */
+    public synchronized List<CompiledPackage> compile(
+            PatchFile patch, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
         Map<Path, String> changed = changedFiles(patch, lab);
         Map<String, String> givenCode = givenCode(changed);
         List<CompiledPackage> classes = new ArrayList<>();
@@ -60,6 +67,7 @@ public final class PatchedReference {
             Map<String, String> sources = sources(original, changed);
             boolean usesGivenCode = sources.values().stream().anyMatch(text -> imports(text, givenCode.keySet()));
             if (usesGivenCode || changed.keySet().stream().anyMatch(file -> file.startsWith(original.folder()))) {
+                sources.replaceAll(edit);
                 sources.putAll(usesGivenCode ? givenCode : Map.of());
                 classes.add(new CompiledPackage(
                         compile(sources, folder.resolve(original.packageName())), original.packageName()));

@@ -4,6 +4,8 @@ package io.multiraft.grader.progress;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
@@ -21,7 +23,9 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +54,7 @@ public final class ProgressFile {
 
     private final Path home;
     private final Path file;
+    private final Course course;
     private final Map<String, String> sourceHashByLab;
     private Content content;
 
@@ -57,6 +62,7 @@ public final class ProgressFile {
     public ProgressFile(Path home) {
         this.home = home;
         this.file = home.resolve(".lab/progress.json");
+        this.course = Course.of(home);
         this.content = read(file);
         this.sourceHashByLab = LabDescription.ALL.stream()
                 .map(LabDescription::name)
@@ -92,14 +98,21 @@ public final class ProgressFile {
         content = read(file); // other commands may have changed it since the grading began
         Map<String, StoredResult> results = new TreeMap<>(content.results());
         String currentStep = content.currentStep();
+        List<GradeReport.Step> graded = new ArrayList<>();
         for (GradeReport.Lab lab : report.labs()) {
             if (isOwnCode(lab)) {
                 lab.steps()
                         .forEach(step -> step.tests()
                                 .forEach(test ->
                                         results.put(test.name(), stored(test, sourceHashByLab.get(lab.lab())))));
-                currentStep = reachedStep(lab).orElse(currentStep);
+                graded.addAll(lab.steps());
+                currentStep = reachedStep(lab.steps()).orElse(currentStep);
             }
+        }
+        if (course.hasFile()) { // an assignment may span labs, and a course may return to an earlier lab
+            List<String> order = course.steps().stream().map(LabStep::name).toList();
+            graded.sort(Comparator.comparing(step -> order.indexOf(step.step())));
+            currentStep = reachedStep(graded).orElse(currentStep);
         }
         write(new Content(currentStep, results, content.failure(), content.seenHint()));
     }
@@ -112,11 +125,11 @@ public final class ProgressFile {
     }
 
     /** The first graded step that has not passed, or else the last one. Of the optional steps, only the warm-up counts. */
-    private static Optional<String> reachedStep(GradeReport.Lab lab) {
-        return lab.steps().stream()
+    private Optional<String> reachedStep(List<GradeReport.Step> steps) {
+        return steps.stream()
                 .filter(step -> LabStep.find(step.step())
-                        .map(found -> !found.optional()
-                                || (found.isWarmUp() && lab.steps().size() == 1 && step.status() != Status.NOT_STARTED))
+                        .map(found -> course.isRequired(found.name())
+                                || (found.isWarmUp() && steps.size() == 1 && step.status() != Status.NOT_STARTED))
                         .orElse(true))
                 .reduce((earlier, later) -> earlier.status() == Status.PASSED ? later : earlier)
                 .map(GradeReport.Step::step);
@@ -201,9 +214,9 @@ public final class ProgressFile {
         return HintText.forFailure(home, hint, TestTitles.of(test, title), property);
     }
 
-    /** The last results of all steps; {@code tests} are all graded tests. */
+    /** The last results of all steps of the course; {@code tests} are all graded tests. */
     public List<StepProgress> steps(Collection<TestCase> tests) {
-        return LabStep.ALL.stream()
+        return course.steps().stream()
                 .map(step -> progress(
                         step,
                         tests.stream()
@@ -222,18 +235,31 @@ public final class ProgressFile {
                 .filter(result -> result.status() == Status.PASSED)
                 .count();
         List<Status> statuses = results.stream().map(StoredResult::status).toList();
+        long points = tests.stream().mapToLong(TestCase::points).sum();
+        long bonus = course.isBonus(step.name()) ? points : 0;
         return new StepProgress(
                 step.name(),
                 step.titleText().toString(),
-                results.stream().mapToLong(StoredResult::points).sum(),
-                tests.stream().mapToLong(TestCase::points).sum(),
+                // the points may have changed since the results were stored
+                tests.stream()
+                        .filter(this::hasPassed)
+                        .mapToLong(TestCase::points)
+                        .sum(),
+                points - bonus,
                 (results.size() < tests.size() && passed == results.size()) || Status.isNotStarted(statuses)
                         ? Status.NOT_STARTED
                         : Status.worst(statuses),
                 passed,
                 tests.size(),
                 results.stream().anyMatch(result -> !result.sources().equals(sourceHashByLab.get(step.lab()))),
-                step.optional());
+                !course.isRequired(step.name()),
+                course.assignmentOf(step.name()).map(Assignment::name).orElse(null),
+                bonus);
+    }
+
+    private boolean hasPassed(TestCase test) {
+        StoredResult result = content.results().get(test.name());
+        return result != null && result.status() == Status.PASSED;
     }
 
     /**

@@ -18,14 +18,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The result of a grading. Other programs read its JSON form, so the names of its components must not change.
  *
  * @param score points that were earned
- * @param max points that could be earned
+ * @param max points that could be earned without a bonus
  * @param seed base from which the seed of each run was derived; 0 if it is secret
  * @param layers implementation of each layer, by its label
  * @param notes remarks about the choice of layers, one sentence each
@@ -62,6 +64,37 @@ public record GradeReport(
                 score + step.score, max + step.max, seed, layers, notes, List.copyOf(all.values()), noteTexts);
     }
 
+    /** This report, in which {@code change} has replaced or removed each test. A step without tests is removed. */
+    public GradeReport withTests(Function<Test, Optional<Test>> change) {
+        List<Lab> empty = labs.stream()
+                .map(lab -> new Lab(lab.lab, 0, 0, lab.layers, List.of()))
+                .toList();
+        GradeReport changed = new GradeReport(0, 0, seed, layers, notes, empty, noteTexts);
+        for (Lab lab : labs) {
+            for (Step step : lab.steps) {
+                List<Test> tests = step.tests.stream()
+                        .flatMap(test -> change.apply(test).stream())
+                        .toList();
+                if (!tests.isEmpty()) {
+                    changed = changed.with(lab.lab, Step.of(step.step, step.status, tests, step.unwrittenMethods));
+                }
+            }
+        }
+        return changed;
+    }
+
+    /** The points that can be earned above {@link #max}. */
+    public long bonus() {
+        return allSteps().mapToLong(Step::bonus).sum();
+    }
+
+    /** A score with its maximum; or with the possible bonus, if nothing is required. */
+    public static Text scoreText(long score, long max, long bonus) {
+        return max == 0 && bonus > 0
+                ? Text.of("course.score-of-bonus", score, bonus)
+                : Text.verbatim(score + "/" + max);
+    }
+
     /** The notes in the reader's language. */
     public List<String> shownNotes() {
         return StoredText.or(noteTexts, notes).stream().map(Failure::shownLine).toList();
@@ -91,13 +124,24 @@ public record GradeReport(
         public Step(String step, long score, long max, Status status, List<Test> tests) {
             this(step, score, max, status, tests, List.of());
         }
+
+        /** The result of a step whose points are those of its {@code tests}. */
+        public static Step of(String step, Status status, List<Test> tests, List<UnwrittenMethod> unwrittenMethods) {
+            long score = tests.stream().mapToLong(Test::earned).sum();
+            return new Step(step, score, tests.stream().mapToLong(Test::points).sum(), status, tests, unwrittenMethods);
+        }
+
+        /** The points that can be earned above {@link #max}. */
+        public long bonus() {
+            return tests.stream().mapToLong(Test::bonus).sum();
+        }
     }
 
     /**
      * The result of a test.
      *
-     * @param points points that the test is worth
-     * @param earned {@code points} if it passed, otherwise 0
+     * @param points what the test adds to the maximum
+     * @param earned {@code points} and {@code bonus} if it passed, otherwise 0
      * @param runs number of runs
      * @param seed seed of the run that did not pass; the {@code seed} of the whole grading if the test passed or its
      *     failure does not belong to one run
@@ -106,6 +150,7 @@ public record GradeReport(
      * @param failure why the test did not pass; null if it passed
      * @param step step that the test belongs to
      * @param kind how the test exercises the code; null in the report of an earlier release
+     * @param bonus what the test is worth if it is not required; its {@code points} are then 0
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Test(
@@ -122,7 +167,29 @@ public record GradeReport(
             String traceHash,
             Failure failure,
             @JsonIgnore String step,
-            TestKind kind) {
+            TestKind kind,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long bonus) {
+
+        /** This result, whose points are a bonus. */
+        public Test asBonus() {
+
+            return new Test(
+                    name,
+                    title,
+                    0,
+                    earned,
+                    status,
+                    runs,
+                    events,
+                    virtualSeconds,
+                    seed,
+                    coverage,
+                    traceHash,
+                    failure,
+                    step,
+                    kind,
+                    points + bonus);
+        }
 
         /** The title in the reader's language. */
         public String shownTitle() {
@@ -415,10 +482,10 @@ public record GradeReport(
         }
     }
 
-    /** Whether all points were earned. */
+    /** Whether all required points were earned. A bonus does not make up for any. */
     @JsonIgnore
     public boolean hasFullMarks() {
-        return score == max;
+        return score >= max && allTests().allMatch(test -> test.earned() >= test.points());
     }
 
     /** Whether the grader itself failed in any test. */

@@ -51,7 +51,8 @@ public final class TextReport {
             printWithPoints(
                     lab.lab() + (lab.layers().isEmpty() ? "" : "  (" + describe(lab.layers()) + ")"),
                     lab.score(),
-                    lab.max());
+                    lab.max(),
+                    lab.steps().stream().mapToLong(GradeReport.Step::bonus).sum());
             lab.steps().forEach(this::printStep);
         }
         printPrimaryFailure(report);
@@ -72,20 +73,21 @@ public final class TextReport {
         return String.format(Locale.ROOT, format, value);
     }
 
-    private void printWithPoints(String text, long score, long max) {
-        if (max == 0) {
+    private void printWithPoints(String text, long score, long max, long bonus) {
+        if (max + bonus == 0) {
             out.println(text);
             return;
         }
-        String points = score + "/" + max;
-        out.println(text + " ".repeat(Math.max(1, WIDTH - Columns.width(text) - points.length())) + points);
+        String points = GradeReport.scoreText(score, max, bonus).shown();
+        out.println(text + " ".repeat(Math.max(1, WIDTH - Columns.width(text) - Columns.width(points))) + points);
     }
 
     private void printStep(GradeReport.Step step) {
         printWithPoints(
                 "  " + step.step() + (step.status() == Status.PASSED ? "" : "  " + describe(step.status())),
                 step.score(),
-                step.max());
+                step.max(),
+                step.bonus());
         if (step.status() == Status.NOT_STARTED) {
             printNextTask(step);
             return;
@@ -192,7 +194,8 @@ public final class TextReport {
                 "      " + Columns.padded(mark, 4) + " "
                         + (isRepeated ? Text.format("report.repeated", test.shownTitle()) : test.shownTitle()),
                 test.earned(),
-                test.points());
+                test.points(),
+                test.bonus());
         if (test.status() == Status.NOT_STARTED) {
             print(13, Text.of("report.to-do", test.failure().shownMessage()));
         } else if (test.failure() != null && printedReasons.putIfAbsent(reasonKey(test), test.step()) == null) {
@@ -266,8 +269,8 @@ public final class TextReport {
                 number("%.1f", wallSeconds),
                 number("%,.0f", events / Math.max(0.001, wallSeconds)),
                 report.seed() == 0 ? Text.of("report.secret") : report.seed()));
-        if (report.max() > 0) {
-            printWithPoints(Text.format("report.total"), report.score(), report.max());
+        if (report.max() + report.bonus() > 0) {
+            printWithPoints(Text.format("report.total"), report.score(), report.max(), report.bonus());
         } else {
             long passed = report.allTests()
                     .filter(test -> test.status() == Status.PASSED)

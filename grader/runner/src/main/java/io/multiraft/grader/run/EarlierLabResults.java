@@ -16,15 +16,19 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides whether the student's code of an earlier lab, for example Raft, is correct enough to build on. To find out,
  * it grades that lab with fewer random runs than usual. The result is cached in a file next to the compiled classes.
- * The lab is graded again only if the sources, the seeds or the option {@code --isolated} change.
+ * The lab is graded again only if the sources, the seeds, the course or the option {@code --isolated} change.
  */
 final class EarlierLabResults {
     /** Used instead of the name of a step if a problem concerns all steps of the lab. */
@@ -41,23 +45,29 @@ final class EarlierLabResults {
     record LabResult(Map<String, Text> problems, Text nextTask) {
 
         /**
-         * Describes the first problem that concerns the whole lab or one of {@code requiredSteps} (none means all
-         * steps); empty if there is none.
+         * Describes the first problem that concerns the whole lab or one of the relevant steps; empty if there is none.
          */
-        Optional<Text> firstProblem(List<String> requiredSteps) {
+        Optional<Text> firstProblem(Predicate<String> isRelevant) {
             return problems.entrySet().stream()
-                    .filter(problem -> requiredSteps.isEmpty()
-                            || problem.getKey().equals(ALL_STEPS)
-                            || requiredSteps.contains(problem.getKey()))
+                    .filter(problem -> problem.getKey().equals(ALL_STEPS) || isRelevant.test(problem.getKey()))
                     .map(Map.Entry::getValue)
                     .findFirst();
         }
     }
 
+    /**
+     * Two views of one grading.
+     *
+     * @param all decides whether the reference replaces the code, which costs no points
+     * @param counting has only the required tests with points, because nothing else may block a later step
+     */
+    record Results(LabResult all, LabResult counting) {}
+
+    private final Supplier<TestCatalogue> catalogue;
     private final LayerCompiler compiler;
     private final String fileSuffix;
     private final BiFunction<String, ImplementationChoice, GradeReport> quickGrading;
-    private final Map<CompiledPackage, LabResult> results = new HashMap<>();
+    private final Map<CompiledPackage, Results> results = new HashMap<>();
 
     /**
      * Only stores its arguments. {@link #resultOf} reads the cache file or grades the lab on first use.
@@ -68,10 +78,12 @@ final class EarlierLabResults {
      * @param quickGrading a function that grades a lab with fewer random runs than usual
      */
     EarlierLabResults(
+            Supplier<TestCatalogue> catalogue,
             LayerCompiler compiler,
             RunSeeds seeds,
             boolean isIsolated,
             BiFunction<String, ImplementationChoice, GradeReport> quickGrading) {
+        this.catalogue = catalogue;
         this.compiler = compiler;
         // The base seed can be secret, so the file name contains a value derived from it instead of the seed itself.
         this.fileSuffix = "-" + seeds.of("earlier-labs", 0) + (isIsolated ? "-isolated" : "") + ".json";
@@ -91,7 +103,7 @@ final class EarlierLabResults {
      *
      * @param implementation a value of the option {@code --impl}, for example {@code mine}
      */
-    LabResult resultOf(Layer layer, String implementation) {
+    Results resultOf(Layer layer, String implementation) {
         ImplementationChoice choice = ImplementationChoice.all("reference").with(layer, implementation);
         CompiledPackage classes;
         try {
@@ -100,17 +112,35 @@ final class EarlierLabResults {
             Text problem = e.kind() == ImplementationException.Kind.CODE
                     ? Text.of("run.earlier-lab-does-not-compile")
                     : Text.of("run.earlier-lab-missing");
-            return new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ Text.EMPTY);
+            LabResult result = new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ Text.EMPTY);
+            return new Results(result, result);
         }
         return results.computeIfAbsent(classes, key -> loadOrGrade(layer, choice, key));
     }
 
-    private LabResult loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
-        Path file = Path.of(classes.folder()).resolve("problems-" + layer.label() + fileSuffix);
+    private Results loadOrGrade(Layer layer, ImplementationChoice choice, CompiledPackage classes) {
+        List<String> counting = catalogue.get().ofLab(layer.lab(), "").stream()
+                .filter(test -> test.points() > 0 && catalogue.get().course().isRequired(test.step()))
+                .map(TestCase::name)
+                .toList();
+        int course = Objects.hash(
+                counting,
+                Stream.of(Layer.values())
+                        .limit(layer.ordinal())
+                        .map(compiler::withheldSteps)
+                        .toList());
+        Path file = Path.of(classes.folder())
+                .resolve("problems-" + layer.label() + "-" + Integer.toHexString(course) + fileSuffix);
         try {
-            return Json.read(file, LabResult.class);
+            return Json.read(file, Results.class);
         } catch (UncheckedIOException e) { // there is no such file yet, or another release has written it
-            LabResult result = summarize(quickGrading.apply(layer.lab(), choice), new TestCatalogue().hiddenNames());
+            GradeReport report = quickGrading.apply(layer.lab(), choice);
+            Set<String> hidden = catalogue.get().hiddenNames();
+            Results result = new Results(
+                    summarize(report, hidden),
+                    summarize(
+                            report.withTests(test -> Optional.of(test).filter(each -> counting.contains(each.name()))),
+                            hidden));
             Json.writeDurably(file, result);
             return result;
         }

@@ -71,13 +71,8 @@ record GradeReportBuilder(
         List<UnwrittenMethod> open = wasRun && status != Status.PASSED
                 ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name)
                 : List.of();
-        return new GradeReport.Step(
-                name,
-                tests.stream().mapToLong(GradeReport.Test::earned).sum(),
-                tests.stream().mapToLong(GradeReport.Test::points).sum(),
-                !open.isEmpty() && Status.isNotStarted(statuses) ? Status.NOT_STARTED : status,
-                tests,
-                open);
+        return GradeReport.Step.of(
+                name, !open.isEmpty() && Status.isNotStarted(statuses) ? Status.NOT_STARTED : status, tests, open);
     }
 
     private GradeReport.Test test(Grading.Tally tally) {
@@ -122,6 +117,7 @@ record GradeReportBuilder(
                 String.format("%016x", traceHash),
                 failure,
                 test.step(),
-                test.kind());
+                test.kind(),
+                0);
     }
 }

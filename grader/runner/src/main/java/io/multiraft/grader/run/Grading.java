@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
@@ -26,6 +29,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Grades an implementation: compiles it, divides the runs of each test into slices, lets worker processes run the
@@ -68,6 +73,7 @@ public final class Grading {
     private final Path home;
     private final ImplementationChoice requested;
     private final LayerCompiler compiler;
+    private final Supplier<TestCatalogue> catalogue;
     private final TestPlanner planner;
     private final RunSeeds seeds;
     private final Optional<Sandbox> isolation;
@@ -111,10 +117,13 @@ public final class Grading {
         this.compiler = isolation
                 .map(sandbox -> new LayerCompiler(home, new SubmissionCompiler(sandbox)))
                 .orElseGet(() -> new LayerCompiler(home));
+        this.catalogue = Suppliers.memoize(() -> new TestCatalogue(home));
         this.planner = new TestPlanner(
+                Course.of(home),
                 requested,
                 compiler,
-                new EarlierLabResults(compiler, earlierLabSeeds(seeds), isolation.isPresent(), this::gradeQuickly));
+                new EarlierLabResults(
+                        catalogue, compiler, earlierLabSeeds(seeds), isolation.isPresent(), this::gradeQuickly));
         this.seeds = seeds;
         this.jobs = jobs;
         this.progress = progress;
@@ -130,7 +139,7 @@ public final class Grading {
 
     private GradeReport gradeQuickly(String lab, ImplementationChoice choice) {
         return new Grading(home, choice, earlierLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
-                .grade(new TestCatalogue().select(List.of(lab)), EARLIER_LAB_RUNS, true);
+                .grade(catalogue.get().ofLab(lab, ""), EARLIER_LAB_RUNS, true);
     }
 
     /**
@@ -200,6 +209,11 @@ public final class Grading {
                     planned.outcomeWithoutRun().get().facts().shown());
         }
         return planned.classes();
+    }
+
+    /** Lets a lab that is missing or does not compile cost only its own points, and tells {@code onProblem} about it. */
+    public void skipBrokenLabs(Consumer<ImplementationException> onProblem) {
+        planner.skipBrokenLabs(onProblem);
     }
 
     /** Ends the grading as soon as possible. Any thread may call this. */

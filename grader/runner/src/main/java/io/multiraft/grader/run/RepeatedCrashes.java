@@ -17,10 +17,13 @@ import java.util.Optional;
 final class RepeatedCrashes {
     private static final int MAX_CRASHES = 2;
 
-    /** Hidden tests are kept apart, because the message of a crash could describe them in the failure of a public test. */
-    private record Scope(String step, boolean hidden) {
+    /**
+     * Hidden tests are kept apart, because the message of a crash could describe them in the failure of a public test. So are
+     * tests without points, which must not cost the points of others.
+     */
+    private record Scope(String step, boolean hidden, boolean hasPoints) {
         static Scope of(TestCase test) {
-            return new Scope(test.step(), test.hidden());
+            return new Scope(test.step(), test.hidden(), test.points() > 0);
         }
     }
 

@@ -141,7 +141,7 @@ public record TestCase(
         return !scenarioClasses.isEmpty();
     }
 
-    /** Whether the test never counts for its lab: it is a scenario, or belongs to an optional step. */
+    /** Whether the test usually does not count: it is a scenario, or belongs to an optional step. */
     public boolean optional() {
         return isScenario() || LabStep.find(step).filter(LabStep::optional).isPresent();
     }

@@ -2,9 +2,11 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.compat.TestNames;
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.course.PointsFile;
+import io.multiraft.grader.course.Points;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.text.Names;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +34,8 @@ public final class TestCatalogue {
 
     private final List<TestCase> tests;
     private final Scenarios scenarios;
+    private final Course course;
+    private final Points points;
 
     /** Finds the graded tests of the labs in the repository to which this grader belongs. */
     public TestCatalogue() {
@@ -40,7 +45,7 @@ public final class TestCatalogue {
     /**
      * Finds the graded tests of the labs in the repository {@code home}, where instructors may have changed the points.
      *
-     * @throws IllegalArgumentException if the {@link PointsFile} is invalid
+     * @throws IllegalArgumentException if the course file or the {@link Points} are invalid
      */
     public TestCatalogue(Path home) {
         scenarios = new Scenarios(home);
@@ -49,11 +54,16 @@ public final class TestCatalogue {
                         .flatMap(TestCatalogue::gradedMethods)
                         .map(TestCase::of)
                         .toList();
-        PointsFile points =
-                new PointsFile(home, all.stream().map(TestCase::name).toList());
+        course = Course.of(home);
+        points = new Points(
+                home,
+                course,
+                all.stream()
+                        .map(test -> new Points.Usual(test.name(), test.step(), test.points()))
+                        .toList());
         tests = all.stream()
                 .filter(test -> !isOmitted(home, test.lab()))
-                .map(test -> test.with(points.pointsOf(test.name(), test.points()), test.runs()))
+                .map(test -> test.with(course.leavesOut(test.step()) ? 0 : points.pointsOf(test.name()), test.runs()))
                 .sorted(Comparator.comparing(TestCase::lab)
                         .thenComparing(TestCatalogue::positionOfStep)
                         .thenComparing(TestCase::step)
@@ -79,12 +89,44 @@ public final class TestCatalogue {
         return Arrays.stream(type.getDeclaredMethods()).filter(method -> method.isAnnotationPresent(Graded.class));
     }
 
-    /** All graded tests, including those of optional steps. */
+    public Course course() {
+        return course;
+    }
+
+    public Points points() {
+        return points;
+    }
+
+    /** The assignments whose labs this repository has. */
+    public List<Assignment> assignments() {
+        Set<String> labs = tests.stream().map(TestCase::lab).collect(Collectors.toSet());
+        return course.assignments().stream()
+                .filter(each -> labs.containsAll(each.labs()))
+                .toList();
+    }
+
+    /** The points of all tests of {@code step}. */
+    public long pointsOf(LabStep step) {
+        return course.leavesOut(step.name()) ? 0 : points.sumOf(step.name());
+    }
+
+    /** The next required step that has points; empty if there is none in this repository. */
+    public Optional<LabStep> stepAfter(LabStep step) {
+        return course.steps().stream()
+                .dropWhile(each -> !each.equals(step))
+                .skip(1)
+                .filter(each -> course.isRequired(each.name())
+                        && pointsOf(each) > 0
+                        && !ofLab(each.lab(), "").isEmpty())
+                .findFirst();
+    }
+
+    /** All graded tests, including those of steps that are optional or left out. */
     public List<TestCase> all() {
         return tests;
     }
 
-    /** The tests that count for {@code lab} and, if {@code step} is optional, those of all its optional steps. */
+    /** The tests of the usual steps of {@code lab} and, if {@code step} is optional, those of all its optional steps. */
     public List<TestCase> ofLab(String lab, String step) {
         boolean withOptional =
                 tests.stream().anyMatch(test -> test.optional() && test.step().equals(step));
@@ -99,9 +141,10 @@ public final class TestCatalogue {
     }
 
     /**
-     * The tests that {@code targets} select. A target is {@code all}, a lab, a step, or the name or title of a test.
+     * The tests that {@code targets} select. A target is {@code all}, an assignment, a lab, a step, or the name or
+     * title of a test.
      * The name may be that of an earlier release, or of one of the {@link Scenarios}.
-     * Neither {@code all} nor a lab selects an optional step.
+     * Neither {@code all} nor a lab selects a step that does not count.
      * The words of a single title may also be separate targets, so that users need no quotation marks.
      *
      * @throws IllegalArgumentException if a target matches no test
@@ -123,11 +166,9 @@ public final class TestCatalogue {
         Set<TestCase> selected = new LinkedHashSet<>();
         for (String target : targets) {
             List<TestCase> matching = matching(target, withOptional);
-            if (matching.isEmpty()) {
-                throw new IllegalArgumentException(Text.format(
-                        "run.no-such-target",
-                        target,
-                        Names.didYouMean(target, tests.stream().flatMap(test -> namesOf(test, true)))));
+            if (matching.isEmpty() && !(course.hasFile() && course.find(target).isPresent())) {
+                throw new IllegalArgumentException(
+                        Text.format("run.no-such-target", target, Names.didYouMean(target, allNames())));
             }
             selected.addAll(matching);
         }
@@ -139,15 +180,20 @@ public final class TestCatalogue {
     }
 
     private List<TestCase> matching(String name, boolean withOptional) {
+        if (course.hasFile() && course.find(name).isPresent()) { // it may have the name of a lab or a test
+            if (!assignments().contains(course.named(name))) {
+                throw new IllegalArgumentException(Text.format("run.assignment-not-published", name));
+            }
+            List<String> parts = course.named(name).parts();
+            return tests.stream().filter(test -> parts.contains(test.step())).toList();
+        }
         String target = tests.stream().anyMatch(test -> test.name().equals(name)) ? name : TestNames.current(name);
         List<TestCase> graded = tests.stream()
                 .filter(test -> namesOf(test, withOptional).anyMatch(target::equalsIgnoreCase))
                 .toList();
         // several targets such as "1A 1B" are also tried as one title, which must not make a grading read the scenarios
-        boolean beginsWithTarget = name.contains(" ")
-                && tests.stream()
-                        .flatMap(test -> namesOf(test, true))
-                        .anyMatch(name.substring(0, name.indexOf(' '))::equalsIgnoreCase);
+        boolean beginsWithTarget =
+                name.contains(" ") && allNames().anyMatch(name.substring(0, name.indexOf(' '))::equalsIgnoreCase);
         if (!graded.isEmpty() || beginsWithTarget || !scenarios.mayContain(name)) {
             return graded;
         }
@@ -157,8 +203,19 @@ public final class TestCatalogue {
                 .toList();
     }
 
-    private static Stream<String> namesOf(TestCase test, boolean withOptional) {
+    private Stream<String> namesOf(TestCase test, boolean withOptional) {
         Stream<String> own = Stream.of(test.step(), test.name(), test.title(), test.shownTitle());
-        return test.optional() && !withOptional ? own : Stream.concat(Stream.of("all", test.lab()), own);
+        if (course.leavesOut(test.step())) {
+            boolean isWholeLab =
+                    course.assignments().stream().noneMatch(each -> each.labs().contains(test.lab()));
+            return isWholeLab && !test.optional() ? Stream.concat(Stream.of(test.lab()), own) : own;
+        }
+        return test.optional() && course.assignmentOf(test.step()).isEmpty() && !withOptional
+                ? own
+                : Stream.concat(Stream.of("all", test.lab()), own);
+    }
+
+    private Stream<String> allNames() {
+        return Stream.concat(course.namesInFile().stream(), tests.stream().flatMap(test -> namesOf(test, true)));
     }
 }

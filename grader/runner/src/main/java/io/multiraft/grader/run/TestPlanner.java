@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -9,12 +10,14 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.text.Text;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Decides which implementation of each layer a test runs on. Layers of the test's own lab come from the requested
@@ -24,6 +27,7 @@ import java.util.Set;
 final class TestPlanner {
     private static final String REFERENCE = "reference";
 
+    private final Course course;
     private final ImplementationChoice requested;
     private final LayerCompiler compiler;
     private final EarlierLabResults earlierLabs;
@@ -34,15 +38,25 @@ final class TestPlanner {
     /** Even for cached classes, the compiler reads all sources. */
     private final Map<Sources, CompiledLayers> compiled = new HashMap<>();
 
+    private final Map<Sources, RunOutcome> broken = new HashMap<>();
+    private Consumer<ImplementationException> onBrokenLab = problem -> {
+        throw problem;
+    };
+
     /**
      * Creates a planner.
      *
      * @param requested the user's choice; layers that it names individually are never replaced
      */
-    TestPlanner(ImplementationChoice requested, LayerCompiler compiler, EarlierLabResults earlierLabs) {
+    TestPlanner(Course course, ImplementationChoice requested, LayerCompiler compiler, EarlierLabResults earlierLabs) {
+        this.course = course;
         this.requested = requested;
         this.compiler = compiler;
         this.earlierLabs = earlierLabs;
+    }
+
+    void skipBrokenLabs(Consumer<ImplementationException> onProblem) {
+        onBrokenLab = onProblem;
     }
 
     /** Decisions that users may not expect, one sentence each. */
@@ -61,6 +75,25 @@ final class TestPlanner {
             choice = choice.with(
                     layer, layer.belongsTo(test.lab()) ? requested.of(layer) : implementationOfLowerLayer(layer, test));
         }
+        choice = withExtendedLayers(choice, test);
+        Sources sources = new Sources(choice, test.layers());
+        if (!broken.containsKey(sources)) {
+            try {
+                return plan(test, choice);
+            } catch (ImplementationException e) {
+                onBrokenLab.accept(e);
+                broken.put(
+                        sources,
+                        new RunOutcome.NotRun(
+                                e.kind() == ImplementationException.Kind.CODE
+                                        ? Text.of("run.lab-does-not-compile", test.lab(), e.text())
+                                        : Text.of("run.lab-missing", test.lab())));
+            }
+        }
+        return new PlannedTest(test, choice, new CompiledLayers(Map.of()), Optional.of(broken.get(sources)));
+    }
+
+    private PlannedTest plan(TestCase test, ImplementationChoice choice) {
         Optional<RunOutcome> outcomeWithoutRun = outcomeWithoutRun(test, choice);
         CompiledLayers classes = outcomeWithoutRun.isPresent()
                 ? new CompiledLayers(Map.of())
@@ -74,21 +107,65 @@ final class TestPlanner {
         Optional<LabStep> step = LabStep.find(test.step());
         if (step.flatMap(LabStep::extendsLayer).equals(Optional.of(layer))) {
             return implementation.equals(REFERENCE) ? requested.defaultImplementation() : implementation;
-        } else if (requested.overrides().containsKey(layer)
-                || implementation.equals(REFERENCE)
-                || !earlierLabs.hasReferenceSolutionsUpTo(layer)) {
+        } else if (requested.overrides().containsKey(layer) || implementation.equals(REFERENCE)) {
+            return implementation;
+        } else if (course.gives(layer.lab())) {
+            return REFERENCE;
+        } else if (!earlierLabs.hasReferenceSolutionsUpTo(layer)
+                || !Collections.disjoint(
+                        compiler.withheldSteps(layer),
+                        LabStep.namesOf(step.map(LabStep::prerequisites).orElse(List.of())))) {
             return implementation;
         }
         Optional<Text> problem = earlierLabs
                 .resultOf(layer, implementation)
-                .firstProblem(step.map(LabStep::needs).orElse(List.of()));
+                .all()
+                .firstProblem(
+                        earlier -> step.map(each -> mustPass(earlier, each)).orElse(true));
         problem.ifPresent(each -> notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), each)));
         return problem.isPresent() ? REFERENCE : implementation;
     }
 
+    /** Whether a student's code must pass the step {@code earlier} to be used for {@code step}. */
+    private boolean mustPass(String earlier, LabStep step) {
+        if (!step.needs().isEmpty()) {
+            return step.needs().contains(earlier);
+        }
+        return !course.hasFile()
+                || course.isDueBy(earlier, step.name())
+                || LabStep.namesOf(step.prerequisites()).contains(earlier);
+    }
+
+    /** A lab that has step 2D calls what this step adds to Raft. So the reference replaces a Raft without that part. */
+    private ImplementationChoice withExtendedLayers(ImplementationChoice choice, TestCase test) {
+        ImplementationChoice complete = choice;
+        for (LabStep step : LabStep.ALL) {
+            Layer lower = step.extendsLayer().orElse(null);
+            if (lower != null
+                    && step.lab().compareTo(test.lab()) < 0
+                    && !requested.overrides().containsKey(lower)
+                    && compiler.hasReference(lower)
+                    && !compiler.withheldSteps(lower).contains(step.name())
+                    && !isWritten(step, lower, choice)
+                    && isWritten(step, Layer.firstOf(step.lab()), choice)) {
+                complete = complete.with(lower, REFERENCE);
+                notes.add(Text.of(
+                        "run.graded-with-reference",
+                        test.lab(),
+                        lower.label(),
+                        Text.of("run.step-not-finished", step.name())));
+            }
+        }
+        return complete;
+    }
+
+    private boolean isWritten(LabStep step, Layer layer, ImplementationChoice choice) {
+        return !compiler.unfinishedSteps(choice, layer).contains(step.name());
+    }
+
     /**
      * The outcome of a test that cannot be run; empty if it can. A step that extends a layer is tested only if this
-     * layer passes all steps of its own lab. A step that is not started does not pass, because any code can throw a
+     * layer passes all that counts in its own lab. A step that is not started does not pass, because any code can throw a
      * {@code TodoException}.
      */
     private Optional<RunOutcome> outcomeWithoutRun(TestCase test, ImplementationChoice choice) {
@@ -104,11 +181,12 @@ final class TestPlanner {
         if (layer == null || choice.of(layer).equals(REFERENCE)) {
             return Optional.empty();
         }
-        EarlierLabResults.LabResult result = earlierLabs.resultOf(layer, choice.of(layer));
+        EarlierLabResults.LabResult result =
+                earlierLabs.resultOf(layer, choice.of(layer)).counting();
         if (!result.nextTask().isEmpty()) {
             return Optional.of(new RunOutcome.NotStarted(RunTotals.NONE, result.nextTask(), /* run= */ null));
         }
-        return result.firstProblem(List.of())
+        return result.firstProblem(step -> true)
                 .map(problem -> new RunOutcome.NotRun(Text.of(
                         "run.needs-earlier-lab",
                         test.step(),

@@ -116,7 +116,7 @@ public final class Watch {
             order.add(0, test);
         });
         StepStart start = StepStart.of(home, step);
-        screen = new WatchScreen(home, step, tests, failedBefore, start);
+        screen = new WatchScreen(home, catalogue, step, tests, failedBefore, start);
         run = new StepRun(home, order, workers, screen, events::add);
         run.start(start);
     }
@@ -136,7 +136,7 @@ public final class Watch {
     }
 
     private void goToNextStep() {
-        Optional<LabStep> next = step.next(home);
+        Optional<LabStep> next = catalogue.stepAfter(step);
         if (screen.isStepComplete() && next.isPresent()) {
             step = next.get();
             sourcesHash = ProgressFile.sourceHash(home, step.lab());

@@ -14,6 +14,7 @@ import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.PrintedLines;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
@@ -49,6 +50,7 @@ final class WatchScreen {
             Path page) {}
 
     private final Path home;
+    private final TestCatalogue catalogue;
     private final LabStep step;
     private final StepStart start;
     private final List<TestCase> tests;
@@ -65,8 +67,15 @@ final class WatchScreen {
      *
      * @param failedBefore test that failed in the previous run
      */
-    WatchScreen(Path home, LabStep step, List<TestCase> tests, Optional<TestCase> failedBefore, StepStart start) {
+    WatchScreen(
+            Path home,
+            TestCatalogue catalogue,
+            LabStep step,
+            List<TestCase> tests,
+            Optional<TestCase> failedBefore,
+            StepStart start) {
         this.home = home;
+        this.catalogue = catalogue;
         this.step = step;
         this.tests = tests;
         this.failedBefore = failedBefore;
@@ -155,9 +164,11 @@ final class WatchScreen {
         return failure.filter(found -> start.showsFailure(found.finding().property(), statuses(), ended));
     }
 
-    /** Whether all tests have passed. */
+    /** Whether all points are earned. A required step without points can be skipped, and any other must pass. */
     boolean isStepComplete() {
-        return tests.stream().allMatch(this::hasPassed);
+        boolean onlyPointsMatter =
+                catalogue.pointsOf(step) > 0 || catalogue.course().isRequired(step.name());
+        return tests.stream().allMatch(test -> hasPassed(test) || (ended && onlyPointsMatter && test.points() == 0));
     }
 
     private boolean hasEarlierLab() {
@@ -165,7 +176,7 @@ final class WatchScreen {
     }
 
     private boolean isLastStep() {
-        return step.next(home).isEmpty();
+        return catalogue.stepAfter(step).isEmpty();
     }
 
     private boolean hasPassed(TestCase test) {
@@ -183,7 +194,11 @@ final class WatchScreen {
         out.println(
                 max == 0
                         ? Text.format("watch.title-without-points", step.name(), step.title())
-                        : Text.format("watch.title", step.name(), step.title(), points, max));
+                        : Text.format("watch.title", step.name(), step.title(), points, max)
+                                + (catalogue.course().isBonus(step.name()) ? " " + Text.format("course.bonus") : ""));
+        if (catalogue.course().leavesOut(step.name())) {
+            out.println(Text.format("course.left-out", step.name()));
+        }
         out.println();
         if (listShown) {
             printList(out);

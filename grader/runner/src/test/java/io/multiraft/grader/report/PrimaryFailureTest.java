@@ -68,7 +68,7 @@ final class PrimaryFailureTest {
 
     private static GradeReport.Test explained(String name, TestKind kind, String facts) {
         GradeReport.Failure failure = GradeReport.Failure.of(Text.verbatim(facts));
-        return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, "1B", kind);
+        return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, "1B", kind, 0);
     }
 
     @Test
@@ -89,7 +89,8 @@ final class PrimaryFailureTest {
     }
 
     private static GradeReport.Test passedTest() {
-        return new GradeReport.Test("ok", "ok", 1, 1, Status.PASSED, 1, 1, 1, 1, Map.of(), "", null, "1A", SINGLE_RULE);
+        return new GradeReport.Test(
+                "ok", "ok", 1, 1, Status.PASSED, 1, 1, 1, 1, Map.of(), "", null, "1A", SINGLE_RULE, 0);
     }
 
     private static GradeReport.Test failedTest(String name, String step, TestKind kind, Property property) {
@@ -99,6 +100,6 @@ final class PrimaryFailureTest {
                 GradeReport.Failure.Run.NONE,
                 Text.verbatim("hint"),
                 "handout");
-        return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, step, kind);
+        return new GradeReport.Test(name, name, 1, 0, Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, step, kind, 0);
     }
 }

@@ -32,7 +32,7 @@ class TextReportTest {
 
     private static GradeReport.Test test(String name, String step, Status status, GradeReport.Failure failure) {
         return new GradeReport.Test(
-                name, name, 1, 0, status, 1, 1, 1, 1, Map.of(), "", failure, step, TestKind.RANDOMIZED);
+                name, name, 1, 0, status, 1, 1, 1, 1, Map.of(), "", failure, step, TestKind.RANDOMIZED, 0);
     }
 
     private static GradeReport.Test failed(String name, String step, Property property, Text facts) {

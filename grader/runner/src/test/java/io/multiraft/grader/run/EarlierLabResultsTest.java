@@ -35,10 +35,11 @@ class EarlierLabResultsTest {
         AtomicBoolean isGraded = new AtomicBoolean();
         LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {});
         RunSeeds seeds = Grading.earlierLabSeeds(RunSeeds.from(seed));
-        EarlierLabResults results = new EarlierLabResults(compiler, seeds, isIsolated, (lab, choice) -> {
-            isGraded.set(true);
-            return new GradeReport(0, 0, 0, Map.of(), List.of(), List.of());
-        });
+        EarlierLabResults results =
+                new EarlierLabResults(TestCatalogue::new, compiler, seeds, isIsolated, (lab, choice) -> {
+                    isGraded.set(true);
+                    return new GradeReport(0, 0, 0, Map.of(), List.of(), List.of());
+                });
         results.resultOf(Layer.RAFT, "mine");
         return isGraded.get();
     }
@@ -92,6 +93,6 @@ class EarlierLabResultsTest {
 
     private static GradeReport.Test test(String name, Status status, String message) {
         GradeReport.Failure failure = GradeReport.Failure.of(Text.verbatim(message));
-        return new GradeReport.Test(name, name, 0, 0, status, 0, 0, 0, 0, Map.of(), null, failure, "1B", null);
+        return new GradeReport.Test(name, name, 0, 0, status, 0, 0, 0, 0, Map.of(), null, failure, "1B", null, 0);
     }
 }

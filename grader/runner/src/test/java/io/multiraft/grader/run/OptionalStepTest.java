@@ -4,7 +4,6 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.report.GradeReport;
@@ -45,8 +44,7 @@ class OptionalStepTest {
 
     @Test
     void anOptionalStepIsNeverTheCurrentOrTheNextOne() {
-        FileAccess.write(home.resolve("lab1.md"), "");
-        assertThat(LabStep.named("1A").next(home)).map(LabStep::name).contains("1B");
+        assertThat(CATALOGUE.stepAfter(LabStep.named("1A"))).map(LabStep::name).contains("1B");
 
         grade("1A", "first", Status.PASSED);
         assertThat(grade("1X", "extra", Status.NOT_STARTED).currentStep(CATALOGUE.all()))
@@ -58,7 +56,7 @@ class OptionalStepTest {
 
     private ProgressFile grade(String step, String name, Status status) {
         long earned = status == Status.PASSED ? 1 : 0;
-        var test = new GradeReport.Test(name, name, 1, earned, status, 1, 1, 1, 1, Map.of(), "", null, step, null);
+        var test = new GradeReport.Test(name, name, 1, earned, status, 1, 1, 1, 1, Map.of(), "", null, step, null, 0);
         var lab = new GradeReport.Lab(
                 "lab1",
                 earned,

@@ -37,7 +37,7 @@ final class ClassFeedbackCommand extends Subcommand {
     @Mixin
     private RulesOptions rules;
 
-    @Option(names = "--lab", paramLabel = "LAB")
+    @Option(names = "--lab", paramLabel = "ASSIGNMENT")
     private String lab;
 
     @Option(names = "--to", paramLabel = "DIR|ZIP")
@@ -91,11 +91,18 @@ final class ClassFeedbackCommand extends Subcommand {
         FeedbackArchive archive = new FeedbackArchive(term.lab(chosen), table.rows());
         List<Row> rows = table.rows().stream()
                 .filter(row -> archive.has(row) && !row.grades().get(chosen).isPending())
+                .filter(row -> !archive.isShared(row)
+                        || row.choices().get(chosen).result().isPresent())
                 .toList();
         Jobs.forEach(
                 rows,
                 jobs,
-                row -> archive.add(row, FeedbackPage.of(row, Optional.of(chosen), hiddenTests, this::diagram)));
+                row -> archive.add(
+                        row,
+                        archive.isShared(row)
+                                ? FeedbackPage.shared(
+                                        row.choices().get(chosen).result().orElseThrow(), hiddenTests, this::diagram)
+                                : FeedbackPage.of(row, Optional.of(chosen), hiddenTests, this::diagram)));
         FileAccess.write(target.toAbsolutePath(), archive.bytes());
         archive.notes().forEach(this::printNotice);
         printLine("wrote " + Quantity.of(rows.size(), "page") + " about " + chosen + " to " + target);

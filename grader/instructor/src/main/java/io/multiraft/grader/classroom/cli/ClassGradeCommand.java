@@ -11,8 +11,8 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.Term;
-import io.multiraft.grader.classroom.download.Assignment;
-import io.multiraft.grader.classroom.download.Assignments;
+import io.multiraft.grader.classroom.download.AssignedFile;
+import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.download.UploadReader;
@@ -20,7 +20,7 @@ import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Part;
@@ -43,10 +43,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Grades all submissions for a lab. */
+/** Grades all submissions for an assignment. */
 @Command(name = "grade")
 final class ClassGradeCommand extends Subcommand {
-    @Parameters(index = "0", paramLabel = "LAB", descriptionKey = "LAB")
+    @Parameters(index = "0", paramLabel = "ASSIGNMENT", descriptionKey = "LAB")
     private String lab;
 
     @Parameters(index = "1", paramLabel = "SUBMISSIONS", descriptionKey = "SUBMISSIONS")
@@ -83,13 +83,14 @@ final class ClassGradeCommand extends Subcommand {
     private ClassCommand parent;
 
     private final Map<Boolean, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
+    private Course course;
     private ResultFolder results;
     private ClassState state;
     private CodeGrader grader;
     private LabOptions chosen;
     private Optional<Roster> roster;
     private Intake intake;
-    private List<Assignment> assignments = List.of();
+    private List<AssignedFile> assignments = List.of();
     private GradeChanges changes;
 
     @Override
@@ -97,12 +98,16 @@ final class ClassGradeCommand extends Subcommand {
         if (jobs != null && jobs < 1) {
             throw new IllegalArgumentException("--jobs must be positive");
         }
-        grader = parent.grader(LabDescription.named(lab).name());
+        course = Course.of(LabHome.path());
+        lab = course.named(lab).name();
+        grader = parent.grader(lab);
+        grader.warnings().forEach(this::printNotice);
         Part chosenPart = Part.parse(part);
         results = new ResultFolder(resultsPath);
         state = new ClassState(results, this::printNotice);
-        Term term = results.read();
-        LabRecord stored = results.labOrNew(term, lab);
+        Term before = results.read();
+        Term term = before.inOrder(course.namesInFile());
+        LabRecord stored = results.labOrNew(term, lab, grader.defaultSchedules());
         chosen = chosenOptions(stored);
         roster = rosterOptions.roster(term, lab, this::printLine);
         intake = read(rosterOptions.apply(term, stored, roster).lab(lab));
@@ -111,7 +116,7 @@ final class ClassGradeCommand extends Subcommand {
         if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
         } else if (isDryRun) {
-            new GradeChanges(results, state.table(term))
+            new GradeChanges(results, state.table(before))
                     .lines("grades that would change", preview)
                     .forEach(this::printLine);
             printLine("This was a dry run: nothing was graded or stored.");
@@ -153,8 +158,8 @@ final class ClassGradeCommand extends Subcommand {
             record.facts()
                     .attempts()
                     .forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
-            Assignments owners =
-                    new Assignments(record.facts().assignments(), rosterOptions.assigned(index), storedFiles);
+            AssignedFiles owners =
+                    new AssignedFiles(record.facts().assignments(), rosterOptions.assigned(index), storedFiles);
             Intake read = Intake.byRoster(download, index, owners, reader);
             assignments = owners.decided();
             return read;
@@ -162,7 +167,8 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     private GradeTable withDownload(Term stored) {
-        Term term = rosterOptions.apply(stored, results.labOrNew(stored, lab), roster);
+        Term term = rosterOptions.apply(
+                stored.inOrder(course.namesInFile()), results.labOrNew(stored, lab, chosen.schedules()), roster);
         return state.table(term.with(
                 new Registration(term.lab(lab), intake, chosen, grader).result(assignments, changesSettings)));
     }
@@ -178,6 +184,7 @@ final class ClassGradeCommand extends Subcommand {
                 .forEach(handIn -> record.store().add(handIn.code().files()));
         changes.remember(table);
         table.roster().ifPresent(results::writeRoster);
+        results.writeOrder(table.term());
         results.write(record);
         state.updateCopies(table, lab);
         return table;

@@ -4,11 +4,8 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Term;
-import io.multiraft.grader.course.LabDescription;
-import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
@@ -27,14 +24,5 @@ final class ClassOptions {
     /** The names of the tests that students must not see, in this grader and in those that have created results. */
     static Set<String> hiddenTests(Term term) {
         return Sets.union(new TestCatalogue().hiddenNames(), term.hiddenTests());
-    }
-
-    /**
-     * The tests of {@code lab}.
-     *
-     * @throws IllegalArgumentException if there is no such lab
-     */
-    static List<TestCase> testsOf(String lab) {
-        return new TestCatalogue().ofLab(LabDescription.named(lab).name(), "");
     }
 }

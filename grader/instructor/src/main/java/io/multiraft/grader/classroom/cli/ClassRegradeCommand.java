@@ -38,7 +38,7 @@ final class ClassRegradeCommand extends Subcommand {
     @Option(names = "--why", paramLabel = "TEXT", required = true)
     private String why;
 
-    @Option(names = "--lab", paramLabel = "LAB")
+    @Option(names = "--lab", paramLabel = "ASSIGNMENT")
     private String lab;
 
     @Mixin

@@ -8,10 +8,12 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.similarity.SimilarPair;
 import io.multiraft.grader.classroom.similarity.SimilarityReport;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Parameters;
 final class ClassSimilarCommand extends Subcommand {
     private static final int MAX_PLACES = 3;
 
-    @Parameters(paramLabel = "LAB", descriptionKey = "LAB")
+    @Parameters(paramLabel = "ASSIGNMENT", descriptionKey = "LAB")
     private String lab;
 
     @Option(names = "--top", paramLabel = "N", defaultValue = "10")
@@ -37,9 +39,16 @@ final class ClassSimilarCommand extends Subcommand {
     @Override
     public Integer call() {
         Term term = options.results().readGraded();
-        LabRecord record = term.lab(LabDescription.named(lab).name());
+        LabRecord record = term.lab(lab);
+        List<String> packages =
+                LabDescription.find(lab).isPresent() && !term.order().contains(lab)
+                        ? List.of(lab)
+                        : Course.of(LabHome.path()).named(lab).labs();
+        if (packages.isEmpty()) {
+            throw new IllegalArgumentException(lab + " has only puzzles, whose answers are too short to be compared");
+        }
         GradeTable table = new ClassState(options.results(), this::printNotice).table(term);
-        SimilarityReport report = SimilarityReport.of(record, table.choices(lab), LabHome.path(), top);
+        SimilarityReport report = SimilarityReport.of(record, packages, table.choices(lab), LabHome.path(), top);
         Map<String, Student> students = term.rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         report.pairs().forEach(pair -> print(pair, students));
         printLine(String.format(

@@ -15,6 +15,7 @@ import io.multiraft.grader.publish.Jar;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +41,7 @@ final class FeedbackArchive {
     private final Map<String, Student> students;
     private final boolean hasWorksheet;
     private final Map<String, String> entries = new HashMap<>();
+    private final Set<String> shared = new HashSet<>();
     private final SortedMap<String, byte[]> files = new TreeMap<>();
     private final Set<String> notes = new TreeSet<>();
 
@@ -72,7 +74,7 @@ final class FeedbackArchive {
     private Optional<String> inMoodle(Row row) {
         Optional<Attempt> upload = newestUpload(row, Label.Platform.MOODLE, attempt -> isOwn(attempt, row));
         if (upload.filter(FeedbackArchive::isGroupFolder).isPresent()) {
-            notes.add("the download has one folder for each group, so its members get each other's pages");
+            share(row);
             return upload.map(
                     attempt -> inMoodle(row, attempt.origin().label().account()) + plain(row.name()) + "-" + pageName);
         }
@@ -100,6 +102,10 @@ final class FeedbackArchive {
                         attempt -> isOwn(attempt, row) || (user.isPresent() && isOfGroup(attempt)))
                 .map(attempt -> {
                     Label label = attempt.origin().label();
+                    if (row.choices().get(lab.name()).arrival().team() != null
+                            || (students.containsKey(row.name()) && label.namesGroupOf(students.get(row.name())))) {
+                        share(row);
+                    }
                     boolean isZip =
                             attempt.arrival().file().toLowerCase(Locale.ROOT).endsWith(".zip");
                     if (!isZip) {
@@ -140,6 +146,17 @@ final class FeedbackArchive {
 
     private static String plain(String name) {
         return FileNames.portable(name).replaceAll("_|^[.~]", "-");
+    }
+
+    private void share(Row row) {
+        shared.add(row.name());
+        notes.add(
+                "the members of a group get each other's pages, so these show only the result of the tests; for personal pages, name a folder with --to");
+    }
+
+    /** Whether the platform may show the page for {@code row} to the other members of a group. */
+    boolean isShared(Row row) {
+        return shared.contains(row.name());
     }
 
     /** Whether the platform can take a page for {@code row}. */

@@ -92,7 +92,7 @@ final class RosterOptions {
 
     private static Stream<LabFacts> laterLabs(Term term, String lab) {
         return term.labs().values().stream()
-                .filter(other -> other.name().compareTo(lab) > 0)
+                .filter(other -> term.isBefore(lab, other.name()))
                 .map(LabRecord::facts)
                 .filter(LabFacts::ownsRoster);
     }
@@ -119,7 +119,7 @@ final class RosterOptions {
                             .collect(Collectors.toSet());
                     Roster own = each.withFormerMembers(lab.roster().orElse(each), uploaders)
                             .including(today);
-                    return new Term(Optional.of(today), term.labs())
+                    return new Term(Optional.of(today), term.labs(), term.order())
                             .with(lab.with(lab.facts()
                                     .with(own, file != null || lab.facts().ownsRoster())));
                 })

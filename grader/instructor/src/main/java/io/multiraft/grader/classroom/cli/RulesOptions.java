@@ -4,6 +4,8 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.launcher.LabHome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -15,11 +17,15 @@ final class RulesOptions {
 
     /** The chosen rules, or else those in {@code results}. */
     GradingRules rules(ResultFolder results) {
-        return file == null ? stored(results) : GradingRules.read(file);
+        return file == null ? stored(results) : read(file, results);
     }
 
     static GradingRules stored(ResultFolder results) {
-        return Files.exists(results.rulesFile()) ? GradingRules.read(results.rulesFile()) : GradingRules.NONE;
+        return Files.exists(results.rulesFile()) ? read(results.rulesFile(), results) : GradingRules.NONE;
+    }
+
+    private static GradingRules read(Path file, ResultFolder results) {
+        return GradingRules.read(file, results.assignmentNames(Course.of(LabHome.path())));
     }
 
     /** The grades of the class in {@code results}. */

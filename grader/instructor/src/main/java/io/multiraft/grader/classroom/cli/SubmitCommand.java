@@ -3,37 +3,37 @@ package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
-import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.publish.Jar;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.run.Grading;
-import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
-import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,7 +45,7 @@ public final class SubmitCommand extends Subcommand {
     /** The same code gives the same archive. */
     private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
 
-    @Parameters(paramLabel = "LAB", arity = "0..1", descriptionKey = "LAB")
+    @Parameters(paramLabel = "ASSIGNMENT", arity = "0..1", descriptionKey = "LAB")
     private String lab;
 
     @Option(names = "--to", paramLabel = "FILE")
@@ -61,32 +61,48 @@ public final class SubmitCommand extends Subcommand {
         if (schedules != null && schedules < 1) {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--schedules"));
         }
-        String chosen = lab == null ? lastStartedLab() : lab;
-        List<TestCase> tests = ClassOptions.testsOf(chosen);
+        Scope scope = Scope.of(home, lab == null ? defaultAssignment() : lab);
+        String chosen = scope.assignment().name();
+        GradedWork work = GradedWork.of(home, chosen);
         Path archive = target == null ? Path.of(chosen + "-submission.zip") : target;
         if (!archive.toString().endsWith(".zip")) {
             throw new IllegalArgumentException(Text.format("feedback.not-a-zip", chosen));
         }
-        SortedMap<String, byte[]> files = new TreeMap<>();
-        StudentCode.labsUpTo(chosen).forEach(each -> files.putAll(filesOf(each)));
-        StudentCode.puzzlesUpTo(chosen, home).stream()
-                .map(Puzzle::answerPath)
-                .filter(path -> Files.isRegularFile(home.resolve(path)))
-                .forEach(path -> files.put(path, FileAccess.readBytes(home.resolve(path))));
         try (TemporaryFolder folder = new TemporaryFolder("lab-submit-")) {
-            Path packed = Files.write(folder.path().resolve("submission.zip"), Jar.zip(files, TIME_OF_ENTRIES));
+            Path packed =
+                    Files.write(folder.path().resolve("submission.zip"), Jar.zip(filesFor(scope), TIME_OF_ENTRIES));
             StudentCode code = StudentCode.read(new Submission("submission", packed), chosen, home);
             FileAccess.write(archive.toAbsolutePath(), Files.readAllBytes(packed));
             printLine(
                     Text.format("feedback.wrote-archive", archive, code.files().size()));
             code.files().keySet().forEach(file -> printLine("  " + file));
-            Stream.concat(code.remarks().stream(), code.missingEarlierLab(chosen).stream())
+            Stream.concat(code.remarks().stream(), scope.remarks(code).stream())
                     .forEach(remark -> printLine(Text.format("usage.warning", remark)));
             FileAccess.writeAll(folder.path().resolve("code"), code.files());
-            return grade(chosen, tests, folder.path().resolve("code"), archive);
+            return grade(chosen, work, folder.path().resolve("code"), archive);
         } catch (RejectedSubmissionException e) {
             throw new IllegalArgumentException(Text.format("feedback.nothing-written", e.text()), e);
         }
+    }
+
+    private SortedMap<String, byte[]> filesFor(Scope scope) {
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        StudentCode.labsUpTo(scope.lastLab()).forEach(each -> files.putAll(filesOf(each)));
+        List<String> ofOtherAssignments = scope.puzzles().stream()
+                .filter(puzzle ->
+                        scope.course().hasFile() && puzzle.gradedWith().isPresent() && !scope.counts(puzzle))
+                .map(Puzzle::answerPath)
+                .toList();
+        // an answer may have been saved under another name, which the grader recognises or remarks upon
+        StudentCode.labsUpTo(scope.lastLab()).stream()
+                .flatMap(each ->
+                        FileAccess.filesIn(
+                                home.resolve(Layer.firstOf(each).module()).resolve("puzzles"))
+                                .stream())
+                .map(file -> FileAccess.relativePath(home, file))
+                .filter(path -> Submission.isRun(path) && !ofOtherAssignments.contains(path))
+                .forEach(path -> files.put(path, FileAccess.readBytes(home.resolve(path))));
+        return files;
     }
 
     private SortedMap<String, byte[]> filesOf(String packageLab) {
@@ -99,44 +115,57 @@ public final class SubmitCommand extends Subcommand {
         return files;
     }
 
+    /** With a course file, the code does not show which assignment is due: a student may be ahead of the others. */
+    private String defaultAssignment() {
+        List<String> names = Course.of(home).namesInFile();
+        if (names.size() > 1) {
+            throw new IllegalArgumentException(Text.format("feedback.name-assignment", Text.list(names)));
+        }
+        return names.isEmpty() ? lastStartedLab() : names.get(0);
+    }
+
     private String lastStartedLab() {
         return LabDescription.ALL.stream()
                 .map(each -> each.steps().get(0))
-                .filter(step -> {
-                    Collection<byte[]> files = filesOf(step.lab()).values();
-                    Pattern todo = Pattern.compile("TodoException\\(\\s*\"" + step.name());
-                    return !files.isEmpty()
-                            && files.stream()
-                                    .noneMatch(file -> todo.matcher(
-                                                    TextFile.decode(file).text())
-                                            .find());
-                })
+                .filter(step -> !filesOf(step.lab()).isEmpty())
+                .filter(step -> !SourceMethods.unfinishedSteps(SourceTree.of(home, "mine", Layer.firstOf(step.lab())))
+                        .contains(step.name()))
                 .map(LabStep::lab)
                 .reduce((first, second) -> second)
                 .orElse(LabDescription.ALL.get(0).name());
     }
 
-    private int grade(String chosen, List<TestCase> tests, Path code, Path archive) {
+    private int grade(String chosen, GradedWork work, Path code, Path archive) {
         printLine(Text.format("feedback.grading-archive"));
-        LabOptions options = LabOptions.defaults(chosen);
+        LabOptions options = LabOptions.defaults(work.classSchedules());
         GradeReport report;
         try {
-            report = new Grading(
-                            home,
-                            ImplementationChoice.all(code.toString()),
-                            options.seed(),
-                            Runtime.getRuntime().availableProcessors(),
-                            (completed, total, events) -> {})
-                    .grade(tests, schedules == null ? options.schedules() : schedules, true);
+            Grading grading = new Grading(
+                    home,
+                    ImplementationChoice.all(code.toString()),
+                    options.seed(),
+                    Runtime.getRuntime().availableProcessors(),
+                    (completed, total, events) -> {});
+            report = work.grade(grading, schedules == null ? options.schedules() : schedules, true, code.toString());
         } catch (ImplementationException e) {
             err().println(e.text().shown());
             printLine(Text.format("feedback.archive-gets-no-points", archive));
             return ExitCode.FAILURE;
         }
-        report = PuzzleGrading.of(home, List.of(chosen)).addTo(report, code.toString());
+
         report.shownNotes().forEach(this::printLine);
-        for (Step step : report.labs().get(0).steps()) {
-            printLine("  " + step.step() + "  " + step.score() + "/" + step.max());
+        for (Step step : report.allSteps().toList()) {
+            printLine("  " + step.step() + "  "
+                    + GradeReport.scoreText(step.score(), step.max(), step.bonus())
+                            .shown());
+            // these points are lost for another reason than a failed test
+            step.tests().stream()
+                    .filter(test -> test.failure() != null
+                            && (test.status() == GradeReport.Status.INCONCLUSIVE
+                                    || PuzzleGrading.namesOnlyPuzzles(step.step())))
+                    .map(test -> "      " + test.failure().shownMessage())
+                    .distinct()
+                    .forEach(this::printLine);
         }
         printLine(Text.format("feedback.archive-scores", archive, report.score(), report.max(), chosen));
         printLine(Text.format("feedback.nothing-sent"));

@@ -8,12 +8,12 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.Arrival;
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.Scope;
+import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -58,13 +58,13 @@ final class Attempts {
 
     private final UploadReader reader;
     private final Optional<StudentIndex> index;
-    private final String lab;
+    private final Scope scope;
 
     /** Without an {@code index}, the label of an upload has the name of its submission. */
     Attempts(UploadReader reader, Optional<StudentIndex> index) {
         this.reader = reader;
         this.index = index;
-        this.lab = reader.lab();
+        this.scope = reader.scope();
     }
 
     /** The attempts in {@code uploads}, the oldest first. There is at least one of each. */
@@ -88,8 +88,8 @@ final class Attempts {
     }
 
     private static boolean areOneAttempt(Upload first, Upload next) {
-        return first.isJavaFile()
-                && next.isJavaFile()
+        return first.isLooseFile()
+                && next.isLooseFile()
                 && first.label().isLate() == next.label().isLate()
                 && Objects.equals(first.label().time(), next.label().time());
     }
@@ -118,10 +118,15 @@ final class Attempts {
         Batch last = Iterables.getLast(batches);
         Set<Batch> used = new HashSet<>();
         SortedMap<String, byte[]> files = new TreeMap<>();
-        StudentCode.labsUpTo(lab).forEach(each -> addPackage(each, batches, files, used));
-        if (!used.contains(last) || used.stream().noneMatch(batch -> batch.has(lab))) {
-            Throwable failure =
-                    last.code() == null ? last.content().failure() : RejectedSubmissionException.without(lab);
+        StudentCode.labsUpTo(scope.lastLab()).forEach(each -> addPackage(each, batches, files, used));
+        // answers that were uploaded beside the code belong to it
+        batches.stream()
+                .filter(batch -> batch.code() != null && scope.hasAnswer(batch.code()))
+                .filter(batch -> batch.last().isLooseFile()
+                        || batch.code().answers().size() == batch.code().files().size())
+                .forEach(used::add);
+        if (!used.contains(last) || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
+            Throwable failure = last.code() == null ? last.content().failure() : scope.rejection();
             return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure);
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
@@ -137,10 +142,7 @@ final class Attempts {
                         .distinct()
                         .toList());
         List<Text> remarks = new ArrayList<>(code.remarks());
-        code.missingEarlierLab(lab).ifPresent(remarks::add);
-        if (isSkeleton(files)) {
-            remarks.add(Text.of("feedback.only-skeleton"));
-        }
+        remarks.addAll(scope.remarks(code));
         return new HandIn(origin(parts), arrival(parts, remarks), code, null);
     }
 
@@ -153,26 +155,18 @@ final class Attempts {
                 if (files.size() > before) {
                     used.add(batch);
                 }
-                if (!batch.last().isJavaFile()
-                        || files.keySet()
-                                .containsAll(reader.skeleton(packageLab).keySet())) {
+                if (!batch.last().isLooseFile()
+                        || new Skeletons(scope.home()).hasAllFiles(packageLab, files.keySet())) {
                     return;
                 }
             }
         }
     }
 
-    private boolean isSkeleton(Map<String, byte[]> files) {
-        Map<String, byte[]> skeleton = reader.skeleton(lab);
-        return !skeleton.isEmpty()
-                && skeleton.entrySet().stream()
-                        .allMatch(file -> Arrays.equals(file.getValue(), files.get(file.getKey())));
-    }
-
     private List<Text> remarks(Batch batch) {
         List<Text> remarks = new ArrayList<>();
         Upload last = batch.last();
-        if (last.isJavaFile() && batch.uploads().size() > batch.code().files().size()) {
+        if (last.isLooseFile() && batch.uploads().size() > batch.code().files().size()) {
             remarks.add(Text.of(
                     "feedback.some-files-graded",
                     batch.code().files().size(),

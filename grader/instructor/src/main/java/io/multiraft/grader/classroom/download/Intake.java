@@ -75,7 +75,8 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
     }
 
     /** Reads a download, and assigns its files to the students of a roster. */
-    public static Intake byRoster(Download download, StudentIndex index, Assignments assignments, UploadReader reader) {
+    public static Intake byRoster(
+            Download download, StudentIndex index, AssignedFiles assignments, UploadReader reader) {
         Submission.requireNoSingleRepository(download.root());
         List<Upload> uploads = new Uploads(download, index, assignments, reader).all();
         List<Stray> strays = assignments.leaveOutStoredFiles(reader.download());

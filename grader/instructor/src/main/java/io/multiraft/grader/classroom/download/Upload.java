@@ -49,8 +49,8 @@ record Upload(Path path, String name, Label label, Match match, boolean isAssign
         return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    boolean isJavaFile() {
-        return !isFolder() && name.matches("(?is).*\\.java(\\.txt)?");
+    boolean isLooseFile() {
+        return !isFolder() && name.matches("(?is).*\\.(java|run)(\\.txt)?");
     }
 
     /** Whether it is a folder or an archive. A file without an extension may be an archive, too. */
@@ -62,6 +62,6 @@ record Upload(Path path, String name, Label label, Match match, boolean isAssign
     }
 
     boolean mayContainCode() {
-        return isJavaFile() || isContainer();
+        return isLooseFile() || isContainer();
     }
 }

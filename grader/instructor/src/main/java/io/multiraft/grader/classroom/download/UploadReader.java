@@ -2,14 +2,12 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.StudentCode;
-import io.multiraft.grader.files.FileAccess;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads the code in the uploads of one download, each of them once. Several threads may use it. */
@@ -18,29 +16,26 @@ public final class UploadReader {
     record Content(StudentCode code, Throwable failure) {}
 
     private final String download;
-    private final String lab;
-    private final Path home;
+    private final Scope scope;
     private final Map<List<Path>, Content> contents = new ConcurrentHashMap<>();
-    private final Map<String, SortedMap<String, byte[]>> skeletons = new ConcurrentHashMap<>();
 
     /**
-     * Creates a reader for the code of {@code lab} and the labs before it.
+     * Creates a reader for the submissions for {@code assignment}.
      *
      * @param download as in {@link Origin#download}
      * @param home root of this repository
      */
-    public UploadReader(String download, String lab, Path home) {
+    public UploadReader(String download, String assignment, Path home) {
         this.download = download;
-        this.lab = lab;
-        this.home = home;
+        this.scope = Scope.of(home, assignment);
     }
 
     String download() {
         return download;
     }
 
-    String lab() {
-        return lab;
+    Scope scope() {
+        return scope;
     }
 
     /** Reads one folder or archive, or several Java files. */
@@ -51,9 +46,9 @@ public final class UploadReader {
                     return new Content(null, RejectedSubmissionException.empty());
                 }
                 return new Content(
-                        uploads.get(0).isJavaFile()
-                                ? StudentCode.inLooseFiles(paths, lab, home)
-                                : StudentCode.in(paths.get(0), lab, home),
+                        uploads.get(0).isLooseFile()
+                                ? StudentCode.inLooseFiles(paths, scope)
+                                : StudentCode.in(paths.get(0), scope),
                         null);
             } catch (RejectedSubmissionException | UncheckedIOException | OutOfMemoryError e) {
                 return new Content(null, e);
@@ -67,15 +62,5 @@ public final class UploadReader {
         return code != null
                 ? code.hash()
                 : Long.toString(upload.isFolder() ? 0 : upload.path().toFile().length());
-    }
-
-    /** The files with which students begin {@code packageLab}, by their paths in a repository. */
-    SortedMap<String, byte[]> skeleton(String packageLab) {
-        return skeletons.computeIfAbsent(StudentCode.folderOf(packageLab), folder -> {
-            SortedMap<String, byte[]> files = new TreeMap<>();
-            FileAccess.readAll(home.resolve(folder)).forEach((name, content) -> files.put(folder + name, content));
-            files.keySet().removeIf(name -> !name.endsWith(".java") || name.endsWith("package-info.java"));
-            return files;
-        });
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * and archives that only hold the uploads of others, such as those of sections, are opened. Each file of the download
  * ends up in exactly one upload, which may have no owner.
  */
-record Uploads(Download download, StudentIndex index, Assignments assignments, UploadReader reader) {
+record Uploads(Download download, StudentIndex index, AssignedFiles assignments, UploadReader reader) {
     /** Levels of folders and archives around the uploads. */
     private static final int MAX_DEPTH = 4;
 

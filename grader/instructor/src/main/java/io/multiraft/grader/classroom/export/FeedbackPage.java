@@ -10,6 +10,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -71,6 +72,19 @@ public final class FeedbackPage {
         return page.html.append("</html>\n").toString();
     }
 
+    /** The page for a platform that shows it to a whole group. It has no excuse, extension, deduction or correction. */
+    public static String shared(
+            SubmissionResult result, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+        FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
+        String title = Text.format(
+                "feedback.title", Objects.requireNonNullElse(result.arrival().team(), result.submission()));
+        page.add("title", title);
+        page.add("h1", title);
+        page.add("p", Text.format("feedback.shared-page"));
+        page.addLab(result.lab(), LabGrade.of(result.forGroup()));
+        return page.html.append("</html>\n").toString();
+    }
+
     private void addLab(String lab, LabGrade grade) {
         add(
                 "h2",
@@ -123,7 +137,8 @@ public final class FeedbackPage {
                                 step.step(),
                                 StudentReport.shownTitle(test),
                                 Text.format("feedback.test-" + test.status().label()),
-                                test.earned() + "/" + test.points())
+                                GradeReport.scoreText(test.earned(), test.points(), test.bonus())
+                                        .shown())
                         .forEach(cell -> add("td", cell));
             }
         }

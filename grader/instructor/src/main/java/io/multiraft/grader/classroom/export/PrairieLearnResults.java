@@ -45,7 +45,10 @@ record PrairieLearnResults(
                 .toList();
         return Json.toIndentedText(new PrairieLearnResults(
                         true,
-                        grades.max() == 0 ? 0 : (double) grades.score() / grades.max(),
+                        Math.min(
+                                1,
+                                (double) grades.score()
+                                        / Math.max(1, grades.max() == 0 ? grades.bonus() : grades.max())),
                         Text.english("feedback.points", grades.score(), grades.max()),
                         null,
                         tests))

@@ -9,6 +9,7 @@ import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,8 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                 null,
                 message == null ? null : Failure.ofMessage(message),
                 null,
-                null);
+                null,
+                0);
     }
 
     /** All steps, in the order of the report. */
@@ -77,6 +79,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
     /** The {@link PrimaryFailure} of the tests that have failed in a run of their own; or else the first that has not passed. */
     Optional<GradeReport.Test> firstFailure() {
         return steps().stream()
+                .sorted(Comparator.comparing(step -> step.score() >= step.max()))
                 .flatMap(step ->
                         PrimaryFailure.among(step.tests().stream()
                                         .filter(StudentReport::hasFailedInOwnRun)
@@ -167,13 +170,15 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
             long earned = hidden.stream().mapToLong(GradeReport.Test::earned).sum();
             long points = hidden.stream().mapToLong(GradeReport.Test::points).sum();
             boolean passed = hidden.stream().allMatch(test -> test.status() == GradeReport.Status.PASSED);
-            return test(
+            long bonus = hidden.stream().mapToLong(GradeReport.Test::bonus).sum();
+            GradeReport.Test sum = test(
                     HIDDEN_TESTS_NAME,
                     Text.english("feedback.hidden-tests"),
                     earned,
-                    points,
+                    points + bonus,
                     passed ? GradeReport.Status.PASSED : GradeReport.Status.FAILED,
                     passed ? null : Text.of("feedback.hidden-test-failed"));
+            return bonus > 0 ? sum.asBonus() : sum;
         }
 
         private GradeReport.Test withoutSecrets(GradeReport.Test test) {
@@ -193,7 +198,8 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                     null,
                     safe,
                     null,
-                    test.kind());
+                    test.kind(),
+                    test.bonus());
         }
     }
 }

@@ -54,25 +54,32 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
     /**
      * Compares the stored code of all submissions.
      *
+     * @param labs the labs whose packages are compared
      * @param home root of this repository, which contains the skeleton
      * @param top the number of pairs to describe
      */
-    public static SimilarityReport of(LabRecord record, SortedMap<String, Choice> choices, Path home, int top) {
-        String lab = record.name();
+    public static SimilarityReport of(
+            LabRecord record, List<String> labs, SortedMap<String, Choice> choices, Path home, int top) {
+
         Set<Long> skeleton = new HashSet<>();
-        sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "")
-                .values()
-                .forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
+        for (String lab : labs) {
+            sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "")
+                    .values()
+                    .forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
+        }
         Function<String, Fingerprints> fingerprints = name -> {
             Fingerprints found = new Fingerprints();
             List<Revision> revisions = choices.get(name).attempt().revisions();
-            sources(
-                            revisions.isEmpty()
-                                    ? Map.of()
-                                    : record.store()
-                                            .code(Iterables.getLast(revisions).code()),
-                            StudentCode.folderOf(lab))
-                    .forEach((file, source) -> found.add(file, source, skeleton));
+            for (String lab : labs) {
+                sources(
+                                revisions.isEmpty()
+                                        ? Map.of()
+                                        : record.store()
+                                                .code(Iterables.getLast(revisions)
+                                                        .code()),
+                                StudentCode.folderOf(lab))
+                        .forEach((file, source) -> found.add(file, source, skeleton));
+            }
             return found;
         };
         List<String> all = onePerTeam(choices.values());

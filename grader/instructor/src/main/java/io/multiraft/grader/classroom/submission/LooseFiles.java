@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.classroom.submission.PackageFinder.Declaration;
+import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.text.Text;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads Java files that were uploaded one by one. Platforms and students add prefixes and numbers to their names, so
+ * Reads Java files and runs that were uploaded one by one. Platforms and students add prefixes and numbers to their names, so
  * the content decides where a file belongs and what it is called.
  */
 final class LooseFiles {
@@ -42,6 +43,13 @@ final class LooseFiles {
                     String folder =
                             declaration.get().lab() + "/" + declaration.get().subfolder();
                     sources.add(folder + name(file, source) + ".java", new ByteArrayInputStream(content));
+                } else if (Submission.isRun(file.toString())) {
+                    sources.add(
+                            AnswerFinder.puzzleIn(content)
+                                    .filter(name -> name.matches("[\\w-]+"))
+                                    .map(name -> name + RunFile.EXTENSION)
+                                    .orElse(file.getFileName().toString()),
+                            new ByteArrayInputStream(content));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -2,14 +2,11 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.explore.RunFile;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.publish.ReleasedFiles;
-import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.sim.UntrustedText;
-import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,26 +92,24 @@ final class PackageFinder {
         return files;
     }
 
-    /** The answer to {@code puzzle}. Of several, that in the repository from which {@link #filesOf} took {@code lab}. */
-    Optional<byte[]> answerTo(Puzzle puzzle, String lab) {
-        List<String> paths = submitted.keySet().stream()
-                .filter(path -> ("/" + path).endsWith("/" + puzzle.name() + RunFile.EXTENSION))
-                .filter(path -> !path.endsWith(puzzle.referenceAnswerPath())) // a clone of this project has them
-                .toList();
-        paths = prefer(paths, (rootOf(chosenFolders.getOrDefault(lab, ""), lab) + puzzle.answerPath())::equals);
-        paths = prefer(
-                paths,
-                path -> !BACKUP.matcher(path.substring(0, path.lastIndexOf('/') + 1))
-                        .find());
-        return paths.stream().findFirst().map(path -> submitted.get(path));
+    /** The root of the repository from which {@link #filesOf} has taken {@code lab}. */
+    String chosenRoot(String lab) {
+        return rootOf(chosenFolders.getOrDefault(lab, ""), lab);
+    }
+
+    static boolean isBackup(String folder) {
+        return BACKUP.matcher(folder).find();
     }
 
     /** Each rule applies only if it leaves a copy. */
     private String choose(List<String> folders, String lab) throws RejectedSubmissionException {
         Map<String, Map<String, String>> texts = new HashMap<>();
         folders.forEach(folder -> texts.put(folder, texts(filesIn(folder, lab, folders))));
-        List<String> left = prefer(folders, folder -> !isSkeleton(texts.get(folder), lab));
-        left = prefer(left, folder -> !BACKUP.matcher(folder).find());
+        List<String> left = prefer(
+                folders,
+                folder -> !new Skeletons(home)
+                        .isUnchanged(lab, filesIn(folder, lab, folders).values()));
+        left = prefer(left, folder -> !isBackup(folder));
         left = prefer(left, folder -> folder.endsWith(StudentCode.folderOf(lab)));
         // a copy within the chosen repository or folder is no rival, but one beside it is
         List<String> rivals = left;
@@ -157,13 +152,6 @@ final class PackageFinder {
         files.forEach(
                 (path, content) -> texts.put(path, TextFile.decode(content).text()));
         return texts;
-    }
-
-    private boolean isSkeleton(Map<String, String> texts, String lab) {
-        Map<String, String> skeleton = texts(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))));
-        return texts.entrySet().stream()
-                .allMatch(file -> skeleton.containsKey(file.getKey())
-                        && Skeleton.codeOf(skeleton.get(file.getKey())).equals(Skeleton.codeOf(file.getValue())));
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.text.Text;
+import java.util.List;
 
 /** A submission cannot be graded. The message is one line for the student, without paths of this machine. */
 public final class RejectedSubmissionException extends Exception {
@@ -42,6 +43,11 @@ public final class RejectedSubmissionException extends Exception {
     /** The rejection of a submission without code of {@code lab}. */
     public static RejectedSubmissionException without(String lab) {
         return new RejectedSubmissionException(Reason.MISSING_FILES, Text.of("feedback.package-missing", lab));
+    }
+
+    static RejectedSubmissionException withoutAnswers(List<String> puzzles) {
+        return new RejectedSubmissionException(
+                Reason.MISSING_FILES, Text.of("feedback.answers-missing", Text.list(puzzles)));
     }
 
     /** Why the submission cannot be graded. */

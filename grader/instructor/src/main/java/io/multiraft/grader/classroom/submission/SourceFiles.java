@@ -55,8 +55,9 @@ final class SourceFiles {
         return contents.keySet().stream().allMatch(path -> path.endsWith(RunFile.EXTENSION));
     }
 
-    /** Adds the file {@code path} if it is a source file. Only then is its content read. */
-    void add(String path, InputStream content) throws IOException, RejectedSubmissionException {
+    /** Adds the file {@code name} if it is a source file. Only then is its content read. */
+    void add(String name, InputStream content) throws IOException, RejectedSubmissionException {
+        String path = name.replaceFirst("(?i)\\.run(\\.txt)?$", RunFile.EXTENSION); // Notepad adds its own extension
         List<String> segments = segments(path);
         if (!isSourceFile(segments)) {
             return;

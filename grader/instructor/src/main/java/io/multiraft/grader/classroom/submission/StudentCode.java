@@ -4,13 +4,10 @@ package io.multiraft.grader.classroom.submission;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
@@ -19,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -42,22 +38,23 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
      * Finds the code in {@code submission}. The submission may be a whole repository, a part of one, or only the files
      * of a package, in any folder.
      *
-     * @param lab the lab to grade, whose code must not be missing
+     * @param lab the assignment to grade, whose code must not be missing
      * @param home root of the repository that contains the original of the given code
      * @throws RejectedSubmissionException if the submission cannot be read, or if it is not clear which code to grade
      */
     public static StudentCode read(Submission submission, String lab, Path home) throws RejectedSubmissionException {
-        StudentCode code = in(submission.path(), lab, home);
-        if (!code.has(lab)) {
-            throw RejectedSubmissionException.without(lab);
+        Scope scope = Scope.of(home, lab);
+        StudentCode code = in(submission.path(), scope);
+        if (!scope.accepts(code)) {
+            throw scope.rejection();
         }
         return code;
     }
 
-    /** Finds the packages of {@code lab} and the earlier labs in a folder or archive; any of them may be missing. */
-    public static StudentCode in(Path path, String lab, Path home) throws RejectedSubmissionException {
+    /** Finds the packages and answers of {@code scope} in a folder or archive; any of them may be missing. */
+    public static StudentCode in(Path path, Scope scope) throws RejectedSubmissionException {
         try {
-            return find(SubmissionReader.read(path), lab, home);
+            return find(SubmissionReader.read(path), scope);
         } catch (UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
@@ -67,35 +64,34 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     }
 
     /**
-     * Does the same for Java files that were uploaded one by one, and whose names a platform has changed.
+     * Does the same for files that were uploaded one by one, and whose names a platform has changed.
      *
      * @param files the oldest first; a later file replaces an earlier one that declares the same class
      */
-    public static StudentCode inLooseFiles(List<Path> files, String lab, Path home) throws RejectedSubmissionException {
-        return find(LooseFiles.read(files), lab, home);
+    public static StudentCode inLooseFiles(List<Path> files, Scope scope) throws RejectedSubmissionException {
+        return find(LooseFiles.read(files), scope);
     }
 
-    private static StudentCode find(SourceFiles sources, String lab, Path home) throws RejectedSubmissionException {
-        PackageFinder finder = new PackageFinder(sources.contents(), home);
+    private static StudentCode find(SourceFiles sources, Scope scope) throws RejectedSubmissionException {
+        String lab = scope.lastLab();
+        PackageFinder finder = new PackageFinder(sources.contents(), scope.home());
         SortedMap<String, byte[]> code = new TreeMap<>();
         for (String each : labsUpTo(lab)) {
             finder.filesOf(each).forEach((path, content) -> code.put(folderOf(each) + path, content));
             requireSmallPackage(code, Layer.firstOf(each));
         }
-        if (sources.contents().keySet().stream().anyMatch(path -> path.endsWith(RunFile.EXTENSION))) {
-            puzzlesUpTo(lab, home)
-                    .forEach(puzzle ->
-                            finder.answerTo(puzzle, lab).ifPresent(answer -> code.put(puzzle.answerPath(), answer)));
-        }
+        AnswerFinder answers = new AnswerFinder(sources.contents(), scope.keptPuzzles(), finder.chosenRoot(lab));
+        code.putAll(answers.answers());
         requireValidNames(code);
         List<Text> remarks = new ArrayList<>(finder.remarks());
+        remarks.addAll(answers.remarks());
         remarks.addAll(sources.remarks());
         sources.problems().stream()
                 .limit(3)
                 .map(problem -> problem.withStrings(UntrustedText::printable))
                 .forEach(remarks::add);
         StudentCode found = new StudentCode(code, finder.changedGivenCode(lab), remarks);
-        if (!found.has(lab) && !sources.problems().isEmpty()) {
+        if (!scope.accepts(found) && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
         }
         return found;
@@ -108,14 +104,6 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                 .distinct()
                 .filter(each -> each.compareTo(lab) <= 0)
                 .toList();
-    }
-
-    /** The puzzles whose answers belong to a submission for {@code lab}, whether they count or not. */
-    public static List<Puzzle> puzzlesUpTo(String lab, Path home) {
-        return new Puzzles(home)
-                .all().stream()
-                        .filter(puzzle -> labsUpTo(lab).contains(puzzle.lab()))
-                        .toList();
     }
 
     /** The answers to puzzles among the files. */
@@ -131,19 +119,6 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
     /** Whether there is any file of {@code lab}. */
     public boolean has(String lab) {
         return !filesOf(lab).isEmpty();
-    }
-
-    /** A remark about points that cannot be earned in {@code lab}, because an earlier lab is missing. */
-    public Optional<Text> missingEarlierLab(String lab) {
-        return LabDescription.named(lab).steps().stream()
-                .filter(step -> !step.optional())
-                .flatMap(step -> step
-                        .extendsLayer()
-                        .map(Layer::lab)
-                        .filter(earlier -> !has(earlier))
-                        .map(earlier -> describeMissing(step, earlier))
-                        .stream())
-                .findFirst();
     }
 
     /** Says that {@code step} cannot be graded without the lab {@code earlier}. */

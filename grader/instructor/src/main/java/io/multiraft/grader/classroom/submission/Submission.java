@@ -103,6 +103,11 @@ public record Submission(String name, Path path) {
         return fileName.matches("(?is).+\\.(zip|jar|tar|tgz|tbz2?|txz|gz|bz2|xz|zst|7z|rar)");
     }
 
+    /** Whether a file is named like a run, perhaps with the extension that Notepad adds. */
+    public static boolean isRun(String fileName) {
+        return fileName.matches("(?is).*\\.run(\\.txt)?");
+    }
+
     /** The name of a folder or archive without its file extension. */
     private static String shortName(Path path) {
         String name = fullName(path);

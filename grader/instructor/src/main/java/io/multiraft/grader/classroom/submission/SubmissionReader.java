@@ -40,7 +40,7 @@ final class SubmissionReader {
         }
         if (sources.isEmpty() && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
-        } else if (sources.isEmpty()) {
+        } else if (sources.contents().isEmpty()) {
             throw RejectedSubmissionException.empty();
         }
         return sources;

@@ -14,6 +14,7 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.UntrustedText;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ public final class Explanation {
                 ? ""
                 : result.report().labs().stream()
                         .flatMap(lab -> lab.steps().stream())
-                        .map(step -> step.step() + " " + step.score() + "/" + step.max())
+                        .map(step -> step.step() + " " + GradeReport.scoreText(step.score(), step.max(), step.bonus()))
                         .collect(Collectors.joining(", ", " (", ")"));
     }
 
@@ -123,7 +124,8 @@ public final class Explanation {
                         : row.grades().entrySet().stream()
                                 .filter(grade -> grade.getValue().state() == LabGrade.State.FINAL)
                                 .map(grade -> grade.getKey() + " "
-                                        + Numbers.text(100 * grade.getValue().fractionOfMax()) + "% with weight "
+                                        + Numbers.text(100 * grade.getValue().fractionOfMax())
+                                        + (grade.getValue().max() == 0 ? "% as a bonus" : "%") + " with weight "
                                         + Numbers.exact(rules.weight(grade.getKey())))
                                 .collect(Collectors.joining(", ", "total: " + row.totalText() + "% (", ")")));
     }

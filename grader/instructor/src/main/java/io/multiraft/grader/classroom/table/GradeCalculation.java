@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
@@ -38,7 +39,7 @@ final class GradeCalculation {
     private final Map<String, Double> freeDays = new HashMap<>();
     private final Map<String, Map<String, LabGrade>> grades = new LinkedHashMap<>();
     private final Map<String, Map<String, Choice>> choices = new HashMap<>();
-    private final List<SubmissionResult> results = new ArrayList<>();
+    private final List<StepStatistics> steps = new ArrayList<>();
     private boolean isAnybodyLate;
 
     GradeCalculation(Term term, GradingRules rules, boolean isStrict) {
@@ -77,19 +78,18 @@ final class GradeCalculation {
                         total(row.getValue())))
                 .toList();
         return new GradeTable(
-                term,
-                rows,
-                StepStatistics.of(results),
-                notes.stream().map(UntrustedText::printable).toList());
+                term, rows, steps, notes.stream().map(UntrustedText::printable).toList());
     }
 
     private void addLab(String lab) {
         Lateness lateness = new Lateness(lab, rules, members, notes);
         Map<String, SubmissionResult> byRow = choose(lab, lateness);
         Set<String> teams = new HashSet<>();
-        byRow.values().stream()
-                .filter(result -> result.team().map(teams::add).orElse(true))
-                .forEach(results::add);
+        steps.addAll(StepStatistics.of(
+                lab,
+                byRow.values().stream()
+                        .filter(result -> result.team().map(teams::add).orElse(true))
+                        .toList()));
         long max =
                 byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
         Map<String, List<Correction>> corrections = corrections(lab);
@@ -229,7 +229,8 @@ final class GradeCalculation {
                 return Double.NaN;
             }
             sum += weight * grade.getValue().fractionOfMax();
-            weights += weight;
+            // an assignment that has only a bonus raises the total, and cannot lower it
+            weights += grade.getValue().max() == 0 && term.order().contains(grade.getKey()) ? 0 : weight;
         }
         if (weights == 0) {
             return byLab.keySet().stream().allMatch(lab -> rules.weight(lab) == 0) ? 0 : Double.NaN;
@@ -250,13 +251,25 @@ final class GradeCalculation {
                 unused.computeIfAbsent(lab, any -> new ArrayList<>()).add(entry);
         rules.weights().keySet().forEach(lab -> add.accept(lab, "its weight"));
         rules.deadlines().keySet().forEach(lab -> add.accept(lab, "its deadline"));
+        term.order().forEach(unused::remove); // the rules of a whole term are written at its start
         rules.extensions().keySet().forEach(lab -> add.accept(lab, "[extensions." + lab + "]"));
         rules.daysLate().keySet().forEach(lab -> add.accept(lab, "[days-late." + lab + "]"));
         rules.excused().keySet().forEach(lab -> add.accept(lab, "[excused." + lab + "]"));
         rules.corrections().forEach(each -> add.accept(each.lab(), "the correction for " + each.submission()));
         labs.forEach(unused::remove);
-        unused.forEach((lab, entries) ->
-                notes.add(lab + " has no results, so these rules have no effect yet: " + String.join(", ", entries)));
+        Predicate<String> isUnknown =
+                lab -> !term.order().isEmpty() && !term.order().contains(lab);
+        unused.forEach((lab, entries) -> notes.add(lab
+                + (isUnknown.test(lab)
+                        ? " was no assignment at the last grading, so these rules have no effect: "
+                        : " has no results, so these rules have no effect yet: ")
+                + String.join(", ", entries)));
+        labs.stream()
+                .filter(lab -> isUnknown.test(lab) && rules.weight(lab) > 0)
+                .forEach(
+                        lab -> notes.add(
+                                lab
+                                        + " is no longer in the course file, but its results count; if they should not, give it the weight 0"));
         if (rules.timeZone().isPresent()
                 && rules.deadlines().isEmpty()
                 && rules.extensions().isEmpty()) {

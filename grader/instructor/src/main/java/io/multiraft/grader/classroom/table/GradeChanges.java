@@ -91,7 +91,7 @@ public final class GradeChanges {
                                 .grade()
                                 .equals(row.grades().get(lab).text())
                         || row.grades().entrySet().stream()
-                                .anyMatch(grade -> grade.getKey().compareTo(lab) < 0
+                                .anyMatch(grade -> now.term().isBefore(grade.getKey(), lab)
                                         && grade.getValue().isPending()));
     }
 

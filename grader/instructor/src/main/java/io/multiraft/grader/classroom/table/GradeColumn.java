@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.table;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.Layer;
 import java.util.List;
 import java.util.Locale;
@@ -23,24 +24,38 @@ import java.util.stream.Collectors;
 record GradeColumn(String title, double max, boolean exists) {
     private static final Pattern MAX_IN_TITLE = Pattern.compile("(?:Total Pts: |MaxPoints:)(\\d+(?:\\.\\d+)?)");
 
+    private static final Pattern SCORE =
+            Pattern.compile("(作业|实验|最终|总)?(分数|分數|成绩|成績|得分|评分)|(score|grade|point|mark)s?|punkte");
+
     /** What platforms add to the name of an assignment. */
     private static final Pattern DECORATION =
             Pattern.compile("^Assignment: | \\((\\d+|Real)\\)$| ?\\[Total Pts.*| Points Grade.*");
 
     /** The column of {@code lab}, if only one can be meant: {@code Lab 1} or {@code Lab 1: Raft}, but no {@code Lab 1 quiz}. */
     static Optional<GradeColumn> ofLab(String lab, Roster roster) {
-        String number = lab.substring("lab".length());
-        String subject = Layer.firstOf(lab).module().replaceFirst(".*?-", "");
-        String name = "(lab|实验)(0?" + number + "|" + "〇一二三四五六七八九".charAt(Integer.parseInt(number) % 10) + ")(" + subject
-                + ")?";
+        String name = LabDescription.find(lab).isPresent() ? titlesOfLab(lab) : Pattern.quote(plain(lab));
         return roster.worksheet()
                 .map(worksheet -> at(worksheet.grade(), roster))
-                .or(() -> only(
-                        roster,
-                        title -> nameIn(title)
-                                .toLowerCase(Locale.ROOT)
-                                .replaceAll("[\\s\\p{P}]", "")
-                                .matches(name)));
+                .or(() -> only(roster, title -> plain(nameIn(title)).matches(name)));
+    }
+
+    private static String titlesOfLab(String lab) {
+        String number = lab.substring("lab".length());
+        String subject = Layer.firstOf(lab).module().replaceFirst(".*?-", "");
+        return "(lab|实验)(0?" + number + "|" + "〇一二三四五六七八九".charAt(Integer.parseInt(number) % 10) + ")(" + subject
+                + ")?";
+    }
+
+    private static String plain(String title) {
+        return title.toLowerCase(Locale.ROOT).replaceAll("[\\s\\p{P}]", "");
+    }
+
+    /** The titles that say "score", but not of what. A platform's list for a single assignment has such a column. */
+    static List<String> scoreTitles(Roster roster) {
+        return roster.header().stream()
+                .filter(title ->
+                        SCORE.matcher(plain(title.replaceFirst("[(（].*", ""))).matches())
+                .toList();
     }
 
     /** The column that an instructor calls {@code name}, with or without what the platform adds to it. */

@@ -68,7 +68,7 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
         return term.roster();
     }
 
-    /** The labs that have been graded, sorted by name. */
+    /** The labs that have been graded, the earliest first. */
     public List<String> labs() {
         return List.copyOf(term.labs().keySet());
     }
@@ -99,7 +99,7 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
     }
 
     /** The points that can be earned in {@code lab}. */
-    long max(String lab) {
+    public long max(String lab) {
         return rows.stream().mapToLong(row -> row.grades().get(lab).max()).max().orElse(0);
     }
 }

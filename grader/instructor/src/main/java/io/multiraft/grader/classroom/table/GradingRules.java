@@ -80,12 +80,13 @@ public record GradingRules(
     public record Correction(String submission, String lab, double points, String why) {}
 
     /**
-     * Reads a TOML file.
+     * Reads a TOML file, which may name labs, steps and these {@code assignments}.
      *
      * @throws IllegalArgumentException if the file does not exist or is not valid
      */
-    public static GradingRules read(Path file) {
-        return new RulesFile(file).rules();
+    public static GradingRules read(Path file, List<String> assignments) {
+
+        return new RulesFile(file, assignments).rules();
     }
 
     /** The weight of {@code lab}. */

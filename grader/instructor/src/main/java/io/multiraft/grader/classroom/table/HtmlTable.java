@@ -80,11 +80,11 @@ public final class HtmlTable {
     }
 
     private void addSubmissionTable() {
-        List<String> steps = table.steps().stream().map(StepStatistics::step).toList();
+
         html.append("<h1>Submissions</h1>\n<table>\n<tr><th>submission<th class=number>total");
         for (String lab : table.labs()) {
             html.append("<th class=number>").append(escaped(lab));
-            stepsOf(lab, steps).forEach(step -> html.append("<th class=number>").append(escaped(step)));
+            stepsOf(lab).forEach(step -> html.append("<th class=number>").append(escaped(step)));
         }
         html.append("<th>remarks\n");
         for (GradeTable.Row row : table.rows()) {
@@ -95,7 +95,7 @@ public final class HtmlTable {
                 LabGrade grade = row.grades().get(lab);
                 html.append("<td class=number>").append(grade.text());
                 Map<String, GradeReport.Step> results = stepResults(grade.result());
-                stepsOf(lab, steps).forEach(step -> addStepCell(results.get(step)));
+                stepsOf(lab).forEach(step -> addStepCell(results.get(step)));
             }
             html.append("<td>").append(escaped(TextTable.remarks(row))).append('\n');
         }
@@ -117,11 +117,10 @@ public final class HtmlTable {
         html.append("\" title=\"").append(escaped(failures)).append("\">").append(step.score());
     }
 
-    private static List<String> stepsOf(String lab, List<String> steps) {
-        return steps.stream()
-                .filter(step -> LabStep.find(step)
-                        .map(known -> known.lab().equals(lab))
-                        .orElse(step.equals(PuzzleGrading.stepOf(lab))))
+    private List<String> stepsOf(String lab) {
+        return table.steps().stream()
+                .filter(step -> step.lab().equals(lab))
+                .map(StepStatistics::step)
                 .toList();
     }
 

@@ -9,9 +9,11 @@ import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +61,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
     }
 
     /** The points that the grader has given. */
-    static LabGrade of(SubmissionResult result) {
+    public static LabGrade of(SubmissionResult result) {
         List<Text> remarks = new ArrayList<>();
         if (result.status() != Status.GRADED) {
             remarks.add(
@@ -79,6 +81,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
             remarks.add(Text.of("feedback.team", arrival.team()));
         }
         remarks.addAll(arrival.translatableRemarks());
+        Optional.ofNullable(result.report()).ifPresent(report -> addRemarks(report, remarks));
         stepsHeldBack(result)
                 .forEach(step -> step.extendsLayer()
                         .map(Layer::lab)
@@ -93,6 +96,21 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
                 result.max(),
                 result.status() == Status.ERROR ? State.NOT_GRADED_YET : State.FINAL,
                 remarks);
+    }
+
+    private static void addRemarks(GradeReport report, List<Text> remarks) {
+        long bonus = report.allTests()
+                .filter(test -> test.bonus() > 0)
+                .mapToLong(GradeReport.Test::earned)
+                .sum();
+        if (bonus > 0) {
+            remarks.add(Text.of("feedback.with-bonus", bonus));
+        }
+        report.allSteps()
+                .filter(step -> step.tests().stream()
+                        .anyMatch(test ->
+                                test.failure() != null && test.failure().kind().equals("run.lab-does-not-compile")))
+                .forEach(step -> remarks.add(Text.of("feedback.part-does-not-compile", step.step())));
     }
 
     /** The steps that were not graded, because the submission's own code of an earlier lab fails. */
@@ -150,8 +168,11 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
                 Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList());
     }
 
-    /** The points divided by the maximum. Manual corrections can raise this fraction above 1. */
+    /** The points divided by the maximum, or by the bonus if nothing is required. The fraction can be above 1. */
     double fractionOfMax() {
-        return max == 0 ? 0 : points / max;
+        long whole = max == 0 && result != null && result.report() != null
+                ? result.report().bonus()
+                : max;
+        return whole == 0 ? 0 : points / whole;
     }
 }

@@ -13,45 +13,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * How the students of a course have done in one step.
  *
+ * @param lab the assignment; several can have puzzles of the same lab
  * @param graded number of submissions that were graded
  * @param complete how many of them have full marks
  * @param notStarted how many of them have not started the step
  * @param violations for each property, the number of submissions that violate it; the highest number first
  */
-record StepStatistics(String step, int graded, int complete, int notStarted, Map<Property, Integer> violations) {
+record StepStatistics(
+        String lab, String step, int graded, int complete, int notStarted, Map<Property, Integer> violations) {
 
-    /** The statistics of all steps in {@code results}, ordered by step. */
-    static List<StepStatistics> of(Collection<SubmissionResult> results) {
+    /** The statistics of all steps in {@code results}, which are those of {@code lab}, ordered by step. */
+    static List<StepStatistics> of(String lab, Collection<SubmissionResult> results) {
         Map<String, List<GradeReport.Step>> byName = new TreeMap<>();
         results.stream()
                 .map(SubmissionResult::report)
                 .filter(Objects::nonNull)
-                .flatMap(report -> report.labs().stream())
-                .flatMap(lab -> lab.steps().stream())
+                .flatMap(GradeReport::allSteps)
                 .forEach(step -> byName.computeIfAbsent(step.step(), name -> new ArrayList<>())
                         .add(step));
         return byName.entrySet().stream()
-                .map(step -> of(step.getKey(), step.getValue()))
+                .map(step -> of(lab, step.getKey(), step.getValue()))
                 .toList();
     }
 
     /** {@code stepResults} contains the result of each submission for the same step. */
-    private static StepStatistics of(String name, List<GradeReport.Step> stepResults) {
+    private static StepStatistics of(String lab, String name, List<GradeReport.Step> stepResults) {
         return new StepStatistics(
+                lab,
                 name,
                 stepResults.size(),
-                count(stepResults, Status.PASSED),
-                count(stepResults, Status.NOT_STARTED),
+                count(stepResults, StepStatistics::hasFullMarks),
+                count(stepResults, step -> step.status() == Status.NOT_STARTED),
                 violations(stepResults));
     }
 
-    private static int count(List<GradeReport.Step> stepResults, Status status) {
-        return (int)
-                stepResults.stream().filter(step -> step.status() == status).count();
+    private static int count(List<GradeReport.Step> stepResults, Predicate<GradeReport.Step> condition) {
+        return (int) stepResults.stream().filter(condition).count();
+    }
+
+    private static boolean hasFullMarks(GradeReport.Step step) {
+        return step.status() == Status.PASSED || (step.score() > 0 && step.score() == step.max() + step.bonus());
     }
 
     private static Map<Property, Integer> violations(List<GradeReport.Step> stepResults) {

@@ -100,7 +100,7 @@ class IntakePropertyTest {
                 intake = Intake.byRoster(
                         opened,
                         new StudentIndex(roster),
-                        new Assignments(List.of(), Map.of(), Map.of()),
+                        new AssignedFiles(List.of(), Map.of(), Map.of()),
                         new UploadReader("download", "lab1", folder));
             }
 

@@ -76,7 +76,7 @@ class IntakeTest {
             return Intake.byRoster(
                     download,
                     index,
-                    new Assignments(List.of(), assigned, Map.of()),
+                    new AssignedFiles(List.of(), assigned, Map.of()),
                     new UploadReader("download", "lab1", folder.resolve("home")));
         }
     }

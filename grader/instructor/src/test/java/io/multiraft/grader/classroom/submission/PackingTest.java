@@ -117,7 +117,7 @@ class PackingTest {
         String given = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
         DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8-published.zip"), folder.resolve("student"));
         FileAccess.write(folder.resolve("home").resolve(given), "a later version");
-        assertThat(StudentCode.in(folder.resolve("student"), "lab1", folder.resolve("home"))
+        assertThat(StudentCode.in(folder.resolve("student"), Scope.of(folder.resolve("home"), "lab1"))
                         .changedGivenCode())
                 .isEmpty();
     }

@@ -41,7 +41,7 @@ class GradeTableTest {
 
     private GradeTable table(String rules) throws IOException {
         Path file = Files.writeString(folder.resolve("class.toml"), rules);
-        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file));
+        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()));
     }
 
     @Test

@@ -58,7 +58,7 @@ class RulesFileTest {
 
     private GradeTable table(String rules, String encoding) throws IOException {
         Path file = Files.write(folder.resolve("class.toml"), rules.getBytes(Charset.forName(encoding)));
-        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file));
+        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()));
     }
 
     private GradeTable table(String rules) throws IOException {

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The owners that the instructor has named, in earlier commands and in this one. */
-public final class Assignments {
-    private final List<Assignment> all;
-    private final Set<Assignment> decided = new LinkedHashSet<>();
+public final class AssignedFiles {
+    private final List<AssignedFile> all;
+    private final Set<AssignedFile> decided = new LinkedHashSet<>();
     private final Map<String, String> requested;
     private final Map<String, String> storedFiles;
     private final Map<String, Set<String>> found = new HashMap<>();
@@ -27,14 +27,14 @@ public final class Assignments {
      * @param requested the owners from the command line, by the path or name of a file
      * @param storedFiles the fingerprints of the files of earlier downloads, by their paths
      */
-    public Assignments(List<Assignment> stored, Map<String, String> requested, Map<String, String> storedFiles) {
+    public AssignedFiles(List<AssignedFile> stored, Map<String, String> requested, Map<String, String> storedFiles) {
         this.storedFiles = storedFiles;
         this.all = new ArrayList<>(stored);
         this.requested = requested;
     }
 
     /** The decisions of this command, once the download is read. */
-    public List<Assignment> decided() {
+    public List<AssignedFile> decided() {
         return List.copyOf(decided);
     }
 
@@ -46,12 +46,12 @@ public final class Assignments {
                 .findFirst()
                 .ifPresent(file -> {
                     found.computeIfAbsent(file, any -> new TreeSet<>()).add(name);
-                    Assignment decision =
-                            new Assignment(reader.download(), name, reader.fingerprint(upload), requested.get(file));
+                    AssignedFile decision =
+                            new AssignedFile(reader.download(), name, reader.fingerprint(upload), requested.get(file));
                     decided.add(decision);
                     all.add(decision);
                 });
-        List<Assignment> newestFirst = Lists.reverse(all).stream()
+        List<AssignedFile> newestFirst = Lists.reverse(all).stream()
                 .filter(each -> each.appliesTo(upload, reader))
                 .toList();
         // two students can mail equal files, but a platform gives no name twice
@@ -60,7 +60,7 @@ public final class Assignments {
                         && upload.label().account().isEmpty())
                 .findFirst()
                 .or(() -> newestFirst.stream().findFirst())
-                .map(Assignment::who);
+                .map(AssignedFile::who);
     }
 
     /** Leaves out the requested files that only an earlier download has, and returns them. */
@@ -70,7 +70,7 @@ public final class Assignments {
             if (who.equals(Intake.NOBODY)
                     && storedFiles.containsKey(file)
                     && found.putIfAbsent(file, Set.of(file)) == null) {
-                decided.add(new Assignment(download, file, storedFiles.get(file), who));
+                decided.add(new AssignedFile(download, file, storedFiles.get(file), who));
                 leftOut.add(new Intake.Stray(file, storedFiles.get(file), Intake.Stray.LEFT_OUT, false));
             }
         });

@@ -8,7 +8,7 @@ package io.multiraft.grader.classroom.download;
  * @param fingerprint of the content; null if an earlier release has not stored it, so that the download must do
  * @param who a student, a team, or {@link Intake#NOBODY}
  */
-public record Assignment(String download, String file, String fingerprint, String who) {
+public record AssignedFile(String download, String file, String fingerprint, String who) {
     /** Whether two paths are the same, apart from folders around one of them. */
     public static boolean isSamePath(String first, String second) {
         return first.equals(second) || first.endsWith("/" + second) || second.endsWith("/" + first);

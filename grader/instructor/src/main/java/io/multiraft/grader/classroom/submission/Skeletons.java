@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.submission;
+
+import com.google.common.collect.Maps;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.load.JavaTokens;
+import io.multiraft.grader.publish.ReleasedFiles;
+import io.multiraft.grader.skeleton.Skeleton;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Compares a student's code with the skeletons: that in the repository {@code home} and those of all releases, in any language. */
+public record Skeletons(Path home) {
+    private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|enum|interface) (\\w+)");
+    private static final Pattern FACTORY = Pattern.compile("implements (\\w+Factory)");
+
+    /** Whether each of the {@code files} of {@code lab} has the code of a skeleton. */
+    boolean isUnchanged(String lab, Collection<byte[]> files) {
+        Set<String> current =
+                filesOf(lab).values().stream().map(Skeletons::code).collect(Collectors.toSet());
+        return files.stream()
+                .map(file -> code(TextFile.decode(file).text()))
+                .allMatch(code ->
+                        current.contains(code) || ReleasedFiles.contains(code.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Whether {@code paths} in a repository include each class of today's skeleton of {@code lab}. */
+    public boolean hasAllFiles(String lab, Set<String> paths) {
+        return filesOf(lab).keySet().stream()
+                .filter(name -> name.matches("\\w+\\.java"))
+                .allMatch(name -> paths.contains(StudentCode.folderOf(lab) + name));
+    }
+
+    static String code(String source) {
+        return String.join("", Skeleton.codeOf(source));
+    }
+
+    /** Whether {@code code} has the files in which the skeleton asks for {@code step}, and they no longer ask for it. */
+    boolean isWritten(LabStep step, StudentCode code) {
+        Predicate<String> asks =
+                Pattern.compile("TodoException\\(\\s*\"" + step.name()).asPredicate();
+        List<byte[]> files = Maps.filterValues(filesOf(step.lab()), asks::test).keySet().stream()
+                .map(name -> code.files().get(StudentCode.folderOf(step.lab()) + name))
+                .toList();
+        return !files.isEmpty()
+                && files.stream()
+                        .allMatch(file ->
+                                file != null && !asks.test(TextFile.decode(file).text()));
+    }
+
+    /**
+     * The files of the skeleton of {@code lab} whose absence explains the compiler's {@code errors}. Students may delete
+     * others, and older skeletons never had some.
+     */
+    public List<String> missingFiles(String lab, SortedMap<String, byte[]> files, String errors) {
+        String tokens = Maps.filterKeys(files, path -> path.startsWith(StudentCode.folderOf(lab))).values().stream()
+                .flatMap(file -> JavaTokens.of(TextFile.decode(file).text()).stream())
+                .filter(token -> !token.isComment())
+                .map(JavaTokens.Token::text)
+                .collect(Collectors.joining(" ", " ", " "));
+        Set<String> declared =
+                DECLARED.matcher(tokens).results().map(type -> type.group(1)).collect(Collectors.toSet());
+        return filesOf(lab).entrySet().stream()
+                .filter(file -> !files.containsKey(StudentCode.folderOf(lab) + file.getKey()))
+                .filter(file -> {
+                    String type = file.getKey().replace(".java", "");
+                    return !declared.contains(type)
+                            && (tokens.contains(" " + type + " ")
+                                    || (!errors.contains(".java:")
+                                            && FACTORY.matcher(file.getValue())
+                                                    .results()
+                                                    .anyMatch(factory -> errors.contains(factory.group(1)))));
+                })
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private Map<String, String> filesOf(String lab) {
+        return Maps.transformValues(
+                FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))),
+                file -> TextFile.decode(file).text());
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.plan;
+
+import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Points;
+import io.multiraft.grader.course.Publication;
+import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the settings of a course that are valid, but do not do what their author probably wants. */
+public final class CourseReview {
+    private final TestCatalogue catalogue;
+    private final Course course;
+    private final Set<Text> warnings = new LinkedHashSet<>();
+    private final List<Text> mistakes = new ArrayList<>();
+
+    /** Reviews the course of the repository {@code home}. */
+    public CourseReview(Path home) {
+        catalogue = new TestCatalogue(home);
+        course = catalogue.course();
+        Puzzles puzzles = new Puzzles(home);
+        warnings.addAll(puzzles.warnings());
+        puzzles.all().forEach(puzzle -> review(puzzle, home.resolve(puzzle.referenceAnswerPath())));
+        catalogue.points().settings().forEach(this::review);
+        LabStep.ALL.forEach(this::review);
+        Stream.of(home, home.resolve("grader"))
+                .flatMap(folder -> FileAccess.list(folder).stream())
+                .map(file -> FileAccess.relativePath(home, file))
+                .filter(name -> !course.hasFile() && name.matches("(?i)(grader/)?(courses?|.*-weeks)\\.toml(\\.txt)?"))
+                .forEach(name -> warnings.add(Text.of("plan.misplaced", name, Course.PATH)));
+    }
+
+    /** One line for each finding. */
+    public List<String> warnings() {
+        return Stream.concat(mistakes.stream(), warnings.stream())
+                .map(each -> Text.format("usage.warning", each))
+                .toList();
+    }
+
+    /** Refuses a course file with points that students cannot earn in time. */
+    public CourseReview requireFeasible() {
+        if (!mistakes.isEmpty()) {
+            throw new IllegalArgumentException(
+                    Course.PATH + ": " + mistakes.get(0).shown());
+        }
+        return this;
+    }
+
+    private void review(Puzzle puzzle, Path answer) {
+        String name = puzzle.name();
+        boolean isListed = course.assignmentOf(name).isPresent();
+        if (puzzle.scoring().labInTable().isPresent()
+                && (isListed || puzzle.gradedWith().isEmpty())) {
+            warnings.add(Text.of(isListed ? "plan.graded-with-overridden" : "plan.graded-with-left-out", name));
+        }
+        if (puzzle.gradedWith().isEmpty()) {
+            if (Stream.of("points", "max-actions")
+                    .anyMatch(table -> !course.file().get(table).get(name).isMissing())) {
+                warnings.add(Text.of("plan.no-effect", Course.PATH, name, name));
+            }
+            return;
+        }
+        Assignment assignment = course.named(puzzle.gradedWith().get());
+        List<LabStep> missing = new ArrayList<>(puzzle.neededSteps());
+        missing.removeAll(Publication.stepsBefore(course, assignment));
+        List<LabStep> never = missing.stream()
+                .filter(step -> course.leavesOut(step.name()) && !course.given().contains(step))
+                .toList();
+        if (!missing.isEmpty()) {
+            (isListed ? mistakes : warnings)
+                    .add(
+                            never.isEmpty()
+                                    ? Text.of(
+                                            "plan.puzzle-too-early",
+                                            name,
+                                            assignment.name(),
+                                            Text.list(LabStep.namesOf(missing)))
+                                    : Text.of("plan.puzzle-needs-left-out", name, Text.list(LabStep.namesOf(never))));
+        }
+        int length = Files.exists(answer) && puzzle.scoring().maxActions().isPresent()
+                ? RunFile.read(answer).actions().size()
+                : 0;
+        if (length > puzzle.scoring().maxActions().orElse(0)) {
+            warnings.add(Text.of("plan.limit-too-low", name, length));
+        }
+    }
+
+    private void review(Points.Setting setting) {
+        List<String> rounded = catalogue.points().roundedToZero(setting.name());
+        if (!course.hasFile() && LabStep.isOptional(setting.step())) {
+            warnings.add(Text.of("plan.optional-step", setting.file(), setting.step(), Course.PATH));
+        } else if (course.hasFile() && course.assignmentOf(setting.step()).isEmpty()) {
+            warnings.add(Text.of("plan.no-effect", setting.file(), setting.name(), setting.step()));
+        } else if (setting.points() != catalogue.points().sumOf(setting.name())) {
+            warnings.add(Text.of("plan.overridden", setting.file(), setting.name(), Course.PATH));
+        } else if (setting.points() > 0 && !rounded.isEmpty()) {
+            warnings.add(
+                    Text.of("plan.too-few-points", setting.step(), rounded.size(), setting.points() + rounded.size()));
+        }
+    }
+
+    private void review(LabStep step) {
+        for (LabStep needed : step.ownPrerequisites()) {
+            if (course.given().contains(step)
+                    && course.leavesOut(needed.name())
+                    && !course.given().contains(needed)) {
+                warnings.add(Text.of("plan.given-never", step.name(), needed.name()));
+            } else if (course.assignmentOf(step.name()).isPresent()
+                    && catalogue.pointsOf(step) > 0
+                    && catalogue.pointsOf(needed) == 0) {
+                warnings.add(Text.of("plan.needed-without-points", step.name(), needed.name()));
+            }
+        }
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.plan;
+
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The tests and puzzles that some targets select in a course. All commands take their points from here.
+ */
+public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGrading puzzles) {
+    /** What {@code targets} select in the repository {@code home}, whose tests are in {@code catalogue}. */
+    public static GradedWork of(Path home, TestCatalogue catalogue, List<String> targets) {
+        PuzzleGrading puzzles = PuzzleGrading.of(home, targets);
+        List<String> others = targets.stream()
+                .filter(target -> !PuzzleGrading.namesOnlyPuzzles(target))
+                .toList();
+        return new GradedWork(catalogue, others.isEmpty() ? List.of() : catalogue.select(others), puzzles);
+    }
+
+    /** What is handed in as the assignment {@code name}. */
+    public static GradedWork of(Path home, String name) {
+        TestCatalogue catalogue = new TestCatalogue(home);
+        return of(home, catalogue, List.of(catalogue.course().named(name).name()));
+    }
+
+    /** The points that are required. */
+    public long maxPoints() {
+        return tests.stream()
+                        .filter(test -> !isBonus(test))
+                        .mapToLong(TestCase::points)
+                        .sum()
+                + puzzles.maxPoints();
+    }
+
+    /** The points that can be earned above the maximum. */
+    public long bonusPoints() {
+        return tests.stream().mapToLong(TestCase::points).sum()
+                + puzzles.selected().stream().mapToLong(Puzzle::points).sum()
+                - maxPoints();
+    }
+
+    private boolean isBonus(TestCase test) {
+        return catalogue.course().isBonus(test.step());
+    }
+
+    /** All that decides the points, besides the grader and the reference. */
+    public String version() {
+        return tests + puzzles.version() + tests.stream().map(this::isBonus).toList();
+    }
+
+    /** The number of random runs for a submission. Each test gets about as many as when its whole lab is handed in. */
+    public long classSchedules() {
+        long runs = 0;
+        for (LabDescription lab : LabDescription.ALL) {
+            long ofWholeLab = randomRuns(catalogue.ofLab(lab.name(), ""), lab);
+            runs += lab.classSchedules() * randomRuns(tests, lab) / Math.max(1, ofWholeLab);
+        }
+        return Math.max(1, runs);
+    }
+
+    private static long randomRuns(List<TestCase> tests, LabDescription lab) {
+        return tests.stream()
+                .filter(test -> test.hasRandomRuns() && test.lab().equals(lab.name()))
+                .mapToLong(TestCase::runs)
+                .sum();
+    }
+
+    /**
+     * Runs the tests, and checks the answers in {@code implementation}. With a course file, a lab that is missing or does not
+     * compile costs only its own points.
+     *
+     * @throws ImplementationException if there is such a lab, and nothing else earns points
+     */
+    public GradeReport grade(Grading grading, long schedules, boolean brief, String implementation) {
+        List<ImplementationException> problems = new ArrayList<>();
+        if (catalogue.course().hasFile()) {
+            grading.skipBrokenLabs(problems::add);
+        }
+        GradeReport ofCode = grading.grade(tests, schedules, brief)
+                .withTests(test -> Optional.of(catalogue.course().isBonus(test.step()) ? test.asBonus() : test));
+        GradeReport report = puzzles.addTo(ofCode, implementation);
+        boolean ranNothing = report.allSteps().allMatch(step -> step.status() == GradeReport.Status.INCONCLUSIVE);
+        for (ImplementationException problem : problems) {
+            if (report.score() == 0 && (ranNothing || problem.kind() == ImplementationException.Kind.CODE)) {
+                throw problem;
+            }
+        }
+        return report;
+    }
+
+    /** Whether {@code report} has full marks, and the optional tests have passed. A bonus matters only by itself. */
+    public boolean isSuccess(GradeReport report) {
+        Course course = catalogue.course();
+        Set<String> optional = tests.stream()
+                .filter(test -> test.isScenario()
+                        || (report.max() == 0 && isBonus(test))
+                        || ((test.optional() || course.hasFile())
+                                && course.assignmentOf(test.step()).isEmpty()))
+                .map(TestCase::name)
+                .collect(Collectors.toSet());
+        return report.hasFullMarks()
+                && report.allTests()
+                        .filter(test -> optional.contains(test.name()) || (report.max() == 0 && tests.isEmpty()))
+                        .allMatch(test -> test.status() == GradeReport.Status.PASSED);
+    }
+
+    /** The selected steps and puzzles that the course file leaves out. */
+    public List<String> leftOut() {
+        return Stream.concat(
+                        tests.stream().map(TestCase::step).distinct().filter(catalogue.course()::leavesOut),
+                        puzzles.selected().stream()
+                                .filter(puzzle -> catalogue.course().hasFile()
+                                        && puzzle.gradedWith().isEmpty())
+                                .map(Puzzle::name))
+                .toList();
+    }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.course;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A value in a TOML file that an instructor has written. It knows its place, so that a mistake is reported with its line.
+ *
+ * @param file what messages call the file
+ * @param text the whole file
+ * @param path the keys that lead to the value; the items of a list count from 0
+ */
+public record TomlValue(String file, String text, List<String> path, JsonNode node) {
+    /** Stands for a file that does not exist. */
+    static final TomlValue MISSING = new TomlValue("", "", List.of(), MissingNode.getInstance());
+
+    /** The signs that word processors and Chinese keyboards put in place of those of ASCII. */
+    private static final Pattern WRONG_SIGN = Pattern.compile("[^\\p{ASCII}\\p{L}\\p{M}]");
+
+    /** The whole {@code file}, which messages call {@code name}. */
+    public static TomlValue read(Path file, String name) {
+        String text = TextFile.read(file).replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", "");
+        try {
+            return new TomlValue(name, text, List.of(), new TomlMapper().readTree(text));
+        } catch (JsonProcessingException e) {
+            int number =
+                    e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
+            String line = text.lines().skip(number - 1L).findFirst().orElse("");
+            throw new IllegalArgumentException(name + ":" + number + ": " + explain(line, e.getOriginalMessage()), e);
+        }
+    }
+
+    private static String explain(String line, String message) {
+        Matcher sign = WRONG_SIGN.matcher(line.replaceAll("\"[^\"]*\"|'[^']*'|#.*", ""));
+        if (sign.find()) {
+            int character = sign.group().codePointAt(0);
+            return Text.format(
+                    "course.toml-wrong-sign",
+                    sign.group(),
+                    String.format(Locale.ROOT, "U+%04X, %s", character, Character.getName(character)));
+        } else if (message.startsWith("Duplicate") || message.contains("redefined")) {
+            return Text.format("course.toml-twice");
+        }
+        return Text.format(line.matches("[^#\"]*= *-?\\d+,\\d+.*") ? "course.toml-comma" : "course.toml-unreadable");
+    }
+
+    /** The entry {@code key} of this table, which may be missing. */
+    public TomlValue get(String key) {
+        return child(key, node.path(key));
+    }
+
+    private TomlValue child(String key, JsonNode value) {
+        return new TomlValue(
+                file, text, Stream.concat(path.stream(), Stream.of(key)).toList(), value);
+    }
+
+    public boolean isMissing() {
+        return node.isMissingNode();
+    }
+
+    public String key() {
+        return path.get(path.size() - 1);
+    }
+
+    /** The entries of this table; none if it is missing. */
+    public List<TomlValue> entries() {
+        if (!isMissing() && !node.isObject()) {
+            throw mistake(Text.format("course.toml-no-section", key(), String.join(".", path)));
+        }
+        return node.properties().stream().map(entry -> get(entry.getKey())).toList();
+    }
+
+    /** The items of this list. A single value counts as a list. */
+    public List<TomlValue> items() {
+        return node.isArray() || isMissing()
+                ? IntStream.range(0, node.size())
+                        .mapToObj(i -> child(Integer.toString(i), node.get(i)))
+                        .toList()
+                : List.of(this);
+    }
+
+    /** This value as a whole number of at least {@code min}. */
+    public int wholeNumber(int min) {
+        if (!node.asText().strip().matches("\\d{1,6}(\\.0+)?|\\d(\\.\\d)?E\\+[1-5]") || node.asDouble() < min) {
+            throw mistake(Text.format("course.toml-no-number", key(), min));
+        }
+        return (int) node.asDouble();
+    }
+
+    /** The exception that reports {@code message} at this value. */
+    public IllegalArgumentException mistake(String message) {
+        return new IllegalArgumentException(file + ":" + line() + ": " + UntrustedText.printable(message));
+    }
+
+    /** The parser keeps no positions. This finds the first line whose section and key have most of {@code path}. */
+    private int line() {
+        List<String> lines = text.lines().toList();
+        String wanted = String.join(".", path) + ".";
+        String section = "";
+        int tables = 0;
+        int bestLine = 1;
+        int bestLength = 0;
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).strip();
+            String name = line.replaceFirst("[=\\]#].*", "")
+                            .replaceAll("[\\[\"']", "")
+                            .strip() + ".";
+            if (line.startsWith("[")) {
+                section = line.startsWith("[[") ? name + tables++ + "." : name;
+            }
+            String found = line.startsWith("[") ? section : section + name;
+            if (found.startsWith(wanted)) {
+                return i + 1;
+            } else if (wanted.startsWith(found) && found.length() > bestLength) {
+                bestLine = i + 1;
+                bestLength = found.length();
+            }
+        }
+        return bestLine;
+    }
+}

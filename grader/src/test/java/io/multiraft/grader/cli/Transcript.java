@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.Points;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.testing.SampleFiles;
+import io.multiraft.grader.text.Language;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Plays commands in a copy of this repository. {@code src/test/resources/terms/README.md} explains the lines. */
+final class Transcript {
+    private final Path clone;
+    private final Path folder;
+    private Path home;
+    private Path file;
+    private String output = "";
+
+    /** Several transcripts can use one {@code clone} in turns, and so share its compiled classes. */
+    Transcript(Path clone, Path folder) throws IOException {
+        this.clone = clone;
+        this.folder = folder;
+        home = clone;
+        if (!Files.exists(clone)) {
+            PackagedGrader.copy(SampleFiles.HOME, clone);
+        }
+        Files.deleteIfExists(clone.resolve(Course.PATH));
+        Files.deleteIfExists(clone.resolve(Points.PROPERTIES));
+        FileAccess.deleteFolder(clone.resolve("grader/puzzles"));
+        PackagedGrader.copy(SampleFiles.HOME.resolve("grader/puzzles"), clone.resolve("grader/puzzles"));
+    }
+
+    /** Returns the last output. */
+    String play(String lines) throws IOException {
+        for (String line : lines.lines().filter(each -> !each.matches("|#.*")).toList()) {
+            String rest = line.substring(line.indexOf(' ') + 1);
+            List<String> words = Stream.of(rest.split(" "))
+                    .map(word -> word.replace("~/", folder + "/"))
+                    .toList();
+            play(line.substring(0, line.indexOf(' ')), rest, words);
+        }
+        return output;
+    }
+
+    private void play(String verb, String rest, List<String> words) throws IOException {
+        IntFunction<Path> path = index -> clone.resolve(words.get(index));
+        switch (verb) {
+            case "0$", "1$", "2$" ->
+                assertThat(run(words) + "$").as("%s%n%s", rest, output).isEqualTo(verb);
+            case "+" -> assertThat(output.replaceAll(" +", " ")).contains(rest);
+            case "-" -> assertThat(output.replaceAll(" +", " ")).doesNotContain(rest);
+            case "in" -> home = path.apply(0);
+            case "write" -> {
+                file = path.apply(0);
+                FileAccess.write(file, "");
+            }
+            case "edit" -> file = path.apply(0);
+            case "|" -> FileAccess.write(file, FileAccess.read(file) + rest + "\n");
+            case "replace" -> {
+                String[] texts = rest.replace("\\n", "\n").split(" => ", 2);
+                assertThat(FileAccess.read(file)).contains(texts[0]);
+                FileAccess.write(file, FileAccess.read(file).replace(texts[0], texts[1]));
+            }
+            case "copy" -> {
+                Files.createDirectories(path.apply(1).getParent());
+                PackagedGrader.copy(path.apply(0), path.apply(1));
+            }
+            case "delete" -> MoreFiles.deleteRecursively(path.apply(0), RecursiveDeleteOption.ALLOW_INSECURE);
+            case "unpack" -> DownloadArchive.unpack(path.apply(0), path.apply(1));
+            case "show" ->
+                output = FileAccess.filesIn(folder).stream()
+                        .filter(each -> each.startsWith(path.apply(0)))
+                        .map(each -> SampleFiles.text(FileAccess.readBytes(each)))
+                        .collect(Collectors.joining());
+            case "solve" ->
+                words.stream()
+                        .skip(2)
+                        .map(lab -> Skeleton.without(step -> !step.matches(words.get(1)), clone, lab))
+                        .forEach(new SkeletonFolder(path.apply(0))::write);
+            case "git" -> {
+                ProcessBuilder git = new ProcessBuilder(("git " + rest).split(" "));
+                assertThat(git.directory(folder.toFile())
+                                .start()
+                                .onExit()
+                                .join()
+                                .exitValue())
+                        .isZero();
+            }
+            default -> throw new AssertionError(verb);
+        }
+    }
+
+    private int run(List<String> arguments) {
+        String before = System.setProperty("lab.home", home.toString());
+        try {
+            LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
+            output = command.out() + command.err();
+            return command.exitCode();
+        } finally {
+            System.setProperty("lab.home", before);
+            Language.ENGLISH.select();
+        }
+    }
+}
