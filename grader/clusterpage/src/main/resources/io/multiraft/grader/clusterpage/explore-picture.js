@@ -20,6 +20,9 @@ import { html, say, svg } from './shared.js';
 const MAX_ENVELOPES = 24;
 const MAX_REPLAYED = 6;
 
+/** With more nodes, as in a randomized run, the data of a server is scrolled within its card. */
+const CROWD = 12;
+
 /** The picture is enlarged only as long as each node has this many square pixels, which leaves room for envelopes. */
 const AREA_PER_NODE = 90_000;
 
@@ -51,10 +54,10 @@ function arrangement(nodes, cardOf) {
     const servers = ring(cards(({ server }) => server));
     return clients.length ? html('div', { class: 'served' }, html('div', { class: 'clients' }, clients), frame(say('servers'), servers)) : html('div', { class: 'ring' }, servers);
   }
-  const side = (/** @type {number} */ parity) =>
-    html('div', { class: 'side' }, groups.filter((name, number) => number % 2 === parity).map((name) => frame(say('group', { gid: name.slice(1) }), cards(({ group }) => group === name))));
+  const side = (/** @type {number} */ half) =>
+    html('div', { class: 'side' }, groups.filter((name, number) => Math.floor((2 * number) / groups.length) === half).map((name) => frame(say('group', { gid: name.slice(1) }), cards(({ group }) => group === name))));
   const top = html('div', { class: 'top' }, cards(({ name }) => name === 'admin'), frame(say('config-servers'), cards(({ group }) => group === 'cfg')));
-  return html('div', { class: 'sharded' }, top, side(0), side(1), html('div', { class: 'clients' }, clients));
+  return html('div', { class: nodes.length > CROWD ? 'sharded crowded' : 'sharded' }, top, side(0), side(1), html('div', { class: 'clients' }, clients));
 }
 
 export class Picture {

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Follows a run, and collects what the nodes do in each action. */
 final class Journal implements RunRecorder {
@@ -51,7 +52,7 @@ final class Journal implements RunRecorder {
     private final LiveState state = new LiveState(names);
     private final Simulation simulation;
     private final Narrator narrator;
-    private final Map<SimNode, Consumer<Object>> resultListeners = new HashMap<>();
+    private final Map<SimNode, Function<Object, String>> resultListeners = new HashMap<>();
 
     /** In lab 1, the command of each entry, by keys such as {@code 3@2}. */
     private final Map<String, String> entries = new HashMap<>();
@@ -153,8 +154,10 @@ final class Journal implements RunRecorder {
         names.observe(client.address(), event);
         if (event instanceof ClientEvent.Returned returned) {
             changeCount++;
-            note(client.toString(), new Change("result", names.describe(returned)), causingMessage);
-            Optional.ofNullable(resultListeners.remove(client)).ifPresent(each -> each.accept(returned.result()));
+            String words = Optional.ofNullable(resultListeners.remove(client))
+                    .map(each -> each.apply(returned.result()))
+                    .orElseGet(() -> names.describe(returned));
+            note(client.toString(), new Change("result", words), causingMessage);
         }
     }
 
@@ -181,8 +184,8 @@ final class Journal implements RunRecorder {
         entries.computeIfAbsent(index + "@" + term, any -> names.entry(command, /* isOfGroup= */ false));
     }
 
-    /** Passes the next result of {@code client} to {@code onResult}. */
-    void awaitResult(SimNode client, Consumer<Object> onResult) {
+    /** Passes the next result of {@code client} to {@code onResult}, which returns its description. */
+    void awaitResult(SimNode client, Function<Object, String> onResult) {
         resultListeners.put(client, onResult);
     }
 

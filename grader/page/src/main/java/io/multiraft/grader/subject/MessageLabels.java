@@ -13,6 +13,7 @@ import io.multiraft.grader.harness.TxnRequestText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -240,10 +241,12 @@ public final class MessageLabels {
                 : new Label(topic, reply.getMessage(), "", true);
     }
 
-    private static Label ofCode(String topic, Enum<?> code, String leaderHint) {
+    private Label ofCode(String topic, Enum<?> code, String leaderHint) {
+        // a plain command gets the same code if it must wait for a lock
+        boolean mayBeLocked = code == ErrorCode.TIMEOUT && names.lastTransaction() > 0;
         return new Label(
                 topic,
-                Text.format("subject.code." + code),
+                Text.format(mayBeLocked ? "subject.locked-or-late" : "subject.code." + code),
                 leaderHint.isEmpty() ? "" : Text.format("subject.try-leader", leaderHint),
                 !Set.of("OK", "NO_SUCH_KEY").contains(code.name()));
     }
