@@ -111,6 +111,7 @@ class ExplorePageTest {
             throws IOException, InterruptedException {
         open("puzzle forgotten-vote", /* reducesMotion= */ true);
         assertThat(textOf("#task")).contains("does not save its vote").doesNotContain("after a crash");
+        assertThat(textOf("[data-line]")).isEqualTo("Start election|".repeat(3) + "Deliver alla");
         press("h");
         assertThat(textOf("#task")).contains("after a crash");
         browser.evaluate("document.getElementById('line').value = '<b>x'; document.forms.typed.requestSubmit()");

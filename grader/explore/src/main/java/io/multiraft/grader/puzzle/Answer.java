@@ -6,10 +6,7 @@ import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.text.Text;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.stream.IntStream;
 
 /**
  * What a run does to the systems of a puzzle.
@@ -45,14 +42,6 @@ public record Answer(Position faulty, Optional<Position> correct, Optional<Text>
     /** Whether only the faulty system is harmed. */
     private boolean solves() {
         return correct.filter(position -> position.end() == null).isPresent();
-    }
-
-    /** The first action, counted from 0, whose effects differ between the systems. */
-    public OptionalInt firstDifference() {
-        List<Position.Step> steps = correct.map(Position::steps).orElse(List.of());
-        return IntStream.range(0, steps.size())
-                .filter(i -> !steps.get(i).equals(faulty.steps().get(i)))
-                .findFirst();
     }
 
     /** Whether the answer counts, and why. */

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * @param rule the rule of a handout that the system breaks, for example {@code 1C.1}
  * @param patch the mutant; a students' repository does not have this file
  * @param setup the system, and the actions before those of the answer
+ * @param controls the actions and timers that the page offers at first; empty if it offers all
  * @param level from 1 (easy) to 3 (hard)
  * @param scoring for what the points count
  */
@@ -30,6 +31,7 @@ public record Puzzle(
         Path patch,
         RunFile setup,
         Harm harm,
+        List<String> controls,
         int level,
         int points,
         Scoring scoring,

@@ -4,6 +4,7 @@ package io.multiraft.grader.puzzle;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
@@ -39,7 +40,21 @@ public final class Puzzles {
 
     private static final List<String> LEVELS = List.of("easy", "medium", "hard");
     private static final List<String> KEYS = List.of(
-            "patch", "rule", "harm", "setup", "level", "points", "graded-with", "fault", "hints", "lesson", "zh");
+            "patch",
+            "rule",
+            "harm",
+            "setup",
+            "level",
+            "points",
+            "graded-with",
+            "fault",
+            "hints",
+            "lesson",
+            "zh",
+            "controls");
+    private static final List<String> CONTROLS = Splitter.on(',')
+            .splitToList("propose,put,append,get,delete,txn,join,leave,move,query,"
+                    + "deliver,drop,duplicate,hold,crash,partition,run,election,heartbeat,attempt,poll,sweep");
 
     private static final List<String> TRANSLATED_KEYS = List.of("fault", "hints", "lesson");
 
@@ -121,6 +136,9 @@ public final class Puzzles {
                 folder.resolve(required(table, "patch")).normalize(),
                 setup,
                 Line.choose(0, required(table, "harm"), List.of(Harm.values()), Harm::word),
+                texts(table.path("controls")).stream()
+                        .map(word -> oneOf(word, CONTROLS))
+                        .toList(),
                 level,
                 course.hasFile() && scoring.assignment().isEmpty() ? 0 : pointsInCourse(name, Integer.parseInt(points)),
                 scoring,
@@ -161,13 +179,15 @@ public final class Puzzles {
     }
 
     private static Puzzle.Words words(JsonNode table) {
-        JsonNode hints = table.path("hints");
-        return new Puzzle.Words(
-                required(table, "fault"),
-                (hints.isTextual() ? Stream.of(hints) : Streams.stream(hints))
-                        .map(JsonNode::asText)
-                        .toList(),
-                required(table, "lesson"));
+
+        return new Puzzle.Words(required(table, "fault"), texts(table.path("hints")), required(table, "lesson"));
+    }
+
+    /** A single text counts as a list. */
+    private static List<String> texts(JsonNode list) {
+        return (list.isTextual() ? Stream.of(list) : Streams.stream(list))
+                .map(JsonNode::asText)
+                .toList();
     }
 
     private static String oneOf(String word, Collection<String> words) {

@@ -82,6 +82,20 @@ class AnswerTest {
         assertThat(difference.faulty()).contains(new Difference.Row(effect, true));
     }
 
+    @ParameterizedTest
+    @MethodSource("names")
+    void thePageOffersTheActionsOfTheAnswer(String name) {
+        List<String> needed = answerTo(name).actions().stream()
+                .map(line -> line.text()
+                        .replaceFirst("^timeout \\S+ (.*/)?", "")
+                        .replaceFirst(" .*", "")
+                        .replace("restart", "crash"))
+                .filter(control -> !control.matches("deliver|settle|heal|timeout"))
+                .toList();
+
+        assertThat(needed).isSubsetOf(PUZZLES.named(name).controls());
+    }
+
     @Test
     void aFaultyServerThatThrowsEndsThePuzzleWithAPlainSentence() {
         RunFile run = new RunFile("propose n1 a\nrun 500\nrestart n3");

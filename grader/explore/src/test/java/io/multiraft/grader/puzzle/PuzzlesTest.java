@@ -59,6 +59,7 @@ class PuzzlesTest {
             [own]       | [own];points = -1             | whole number
             [own]       | [own];graded-with = "lab9"    | Use one of: lab1
             [own]       | [own];setup = "timout n1"     | did you mean timeout?
+            [own]       | [own];controls = ["crsh"]     | did you mean crash?
             """)
     void aWrongDescriptionIsExplained(String right, String wrong, String message) {
         assertThatThrownBy(() -> read(OWN.replace(right, wrong.replace(';', '\n'))))

@@ -174,7 +174,7 @@ public final class RunSession {
                 puzzle.shown().fault(),
                 puzzle.harm().goal().shown(),
                 puzzle.shown().hints(),
-                List.of(),
+                puzzle.controls(),
                 position.brokenRule() == null ? null : GradeReport.Failure.shownLine(position.brokenRule()),
                 answer.verdict().shown(),
                 answer.counts() ? puzzle.ruleText().shown() : null,
