@@ -46,18 +46,22 @@ function serviceView(state, other) {
 }
 
 /**
- * The facts of a server, and the keys of a harm that it lacks. The sessions of config servers matter only in lab 3.
+ * The facts of a server, those that it has just lost, and the keys of a harm that it lacks.
+ * The sessions of config servers matter only in lab 3.
  *
  * @param {SimNode} node
  * @param {string[]} harmed
+ * @param {State} before
  */
-function shownFacts({ group, state: { facts, buckets, role } }, harmed) {
+function shownFacts({ group, state: { facts, buckets, role } }, harmed, before) {
   if (!facts || group === 'cfg') return facts?.filter(({ kind }) => kind !== 'session');
   const missing = harmed
     .flatMap((name) => [...name.matchAll(/^leaders key:(\d+):(.*)/g)])
     .map(([, bucket, key]) => ({ kind: 'value', id: `value:${key}`, bucket: Number(bucket), text: say('missing', { key }) }))
-    .filter((key) => role === 'leader' && facts.every(({ id }) => id !== key.id) && (buckets?.some(({ bucket }) => bucket === key.bucket) ?? true));
-  return [...missing, ...facts];
+    .filter(() => role === 'leader');
+  const gone = (before.facts ?? []).filter(({ kind }) => kind !== 'version').map((fact) => ({ ...fact, kind: 'gone' }));
+  const absent = [...missing, ...gone].filter((fact) => facts.every(({ id }) => id !== fact.id) && (buckets?.some(({ bucket }) => bucket === fact.bucket) ?? true));
+  return [...facts, ...absent];
 }
 
 /**
@@ -114,7 +118,7 @@ export function card(node, position, other, scene) {
     if (!node.server) return history.map((line, at) => html('p', { class: 'call', 'data-part': at === history.length - 1 && 'result' }, line));
     const applied = html('p', { 'data-part': 'result' }, history.length ? say('applied', { commands: ((state.lastApplied ?? 0) > history.length ? ['…', ...history] : history).join(', ') }) : '');
     if (isRaft) return [html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote), logView(state, position.entries), applied];
-    return isCompact ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))] : serviceView({ ...state, facts: shownFacts(node, position.harmed) }, old);
+    return isCompact ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))] : serviceView({ ...state, facts: shownFacts(node, position.harmed, scene.view.task?.correct ? state : old) }, old);
   };
   const looks = node.scripted ? 'scripted' : !node.up ? 'down' : node.server ? state.role : 'client';
   return html(

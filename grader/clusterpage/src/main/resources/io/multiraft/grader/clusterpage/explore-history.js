@@ -65,7 +65,7 @@ function wrapped(text, fits) {
  */
 export function explained(action) {
   if (/^run \d+$/.test(action)) return say('explained-run', { action, seconds: Number(action.slice(4)) / 1000 });
-  return action === 'settle' ? say('explained-settle') : action;
+  return action === 'settle' ? say('explained-settle') : action.replace(/^(\w+ [\w-]+) ([\w-]+) DoCommand(Reply)?$/, '$1 → $2');
 }
 
 /**

@@ -65,7 +65,7 @@ async function exchange(action, onSuccess) {
     const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
     if (isOtherPuzzle) settings.hints = 0;
     if (isOtherPuzzle || line.startsWith('partition')) selected = [];
-    if (action) before = isOtherPuzzle ? undefined : view?.position;
+    if (action) before = isOtherPuzzle || action.action === 'compare' || reply.view.position.events < (view?.position.events ?? 0) ? undefined : view?.position;
     view = reply.view;
     onSuccess?.();
   }

@@ -14,6 +14,7 @@ import io.multiraft.grader.sim.ManualControl.Timer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.subject.MessageLabels;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
@@ -130,10 +131,14 @@ final class Traffic {
     }
 
     void drop(InFlight copy) {
-        journal.note(Text.of(
-                copy.message().isReply() ? "explore.dropped-reply" : "explore.dropped",
-                journal.labelOf(copy.message()).words()));
+        noteLoss(copy.message());
         control.drop(copy);
+    }
+
+    private void noteLoss(Message message) {
+        journal.note(Text.of(
+                message.isReply() ? "explore.dropped-reply" : "explore.dropped",
+                journal.labelOf(message).words()));
     }
 
     /** From now on, only an action that names this message delivers it. */
@@ -200,6 +205,9 @@ final class Traffic {
         Optional<InFlight> next = control.inFlight().stream()
                 .filter(copy -> !held.contains(copy) && isChosen.test(copy.message()))
                 .findFirst();
+        next.map(InFlight::message)
+                .filter(message -> !MessageLabels.isOfRaft(message) && simulation.isCut(message.from(), message.to()))
+                .ifPresent(this::noteLoss);
         next.ifPresent(control::deliver);
         return next.isPresent();
     }
