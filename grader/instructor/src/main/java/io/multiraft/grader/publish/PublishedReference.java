@@ -15,6 +15,7 @@ import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -94,7 +95,12 @@ public final class PublishedReference {
      * required steps of its lab, although it has all the code of this package.
      */
     static List<LabStep> stepsIn(byte[] file) {
-        Jar jar = Jar.of(file);
+        Jar jar;
+        try {
+            jar = Jar.of(file);
+        } catch (UncheckedIOException e) {
+            return List.of(); // it is damaged
+        }
         if (!jar.entries().keySet().stream().allMatch(ENTRY.asMatchPredicate())) {
             return List.of();
         }
@@ -112,7 +118,9 @@ public final class PublishedReference {
     /** The steps that a jar of an earlier release has besides its {@link #stepsIn}. */
     static List<LabStep> surplusIn(byte[] file) {
         List<LabStep> steps = stepsIn(file);
-        return Jar.of(file).entries().keySet().stream().anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD))
+        return steps.isEmpty()
+                        || Jar.of(file).entries().keySet().stream()
+                                .anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD))
                 ? List.of()
                 : LabStep.ALL.stream()
                         .filter(step -> !steps.contains(step)

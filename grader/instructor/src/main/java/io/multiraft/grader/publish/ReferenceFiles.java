@@ -56,13 +56,17 @@ public record ReferenceFiles(Path repository, Consumer<String> out) {
             added.removeAll(PublishedReference.stepsIn(FileAccess.readBytes(published)));
             added.removeAll(PublishedReference.surplusIn(FileAccess.readBytes(published)));
         }
-        if (!isGiven && !added.isEmpty()) {
+        if (!isGiven && !added.isEmpty() && !isDamaged(file)) {
             out.accept("kept " + file + ", because its new version would also publish "
                     + String.join(", ", LabStep.namesOf(added)) + "; copy it from " + unpublished()
                     + " when nobody can hand that in any more");
         } else if (replace(file, content)) {
             out.accept("updated " + file + ", which has " + String.join(", ", LabStep.namesOf(publication.content())));
         }
+    }
+
+    private static boolean isDamaged(Path jar) {
+        return PublishedReference.stepsIn(FileAccess.readBytes(jar)).isEmpty();
     }
 
     /** Returns whether the file has changed. */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Collects tests that crashed or blocked their process. If this happens repeatedly in a step for the same reason, the
@@ -43,7 +44,8 @@ final class RepeatedCrashes {
 
     /** The outcome of {@code test} if it is skipped; empty if it is run. */
     synchronized Optional<RunOutcome> outcomeIfSkipped(TestCase test) {
-        return crashesByScope.getOrDefault(Scope.of(test), Map.of()).values().stream()
+        return Stream.of(Scope.of(test), new Scope(test.step(), test.hidden(), true))
+                .flatMap(scope -> crashesByScope.getOrDefault(scope, Map.of()).values().stream())
                 .filter(crashes -> crashes.size() >= MAX_CRASHES)
                 .map(crashes -> crashes.get(0))
                 .<RunOutcome>map(crash ->

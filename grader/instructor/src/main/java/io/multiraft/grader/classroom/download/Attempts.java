@@ -11,6 +11,7 @@ import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -143,6 +144,10 @@ final class Attempts {
                         .toList());
         List<Text> remarks = new ArrayList<>(code.remarks());
         remarks.addAll(scope.remarks(code));
+        batches.stream()
+                .filter(batch ->
+                        !used.contains(batch) && Submission.isRun(batch.last().name()))
+                .forEach(batch -> remarks.add(Text.of("feedback.run-not-used", batch.name())));
         return new HandIn(origin(parts), arrival(parts, remarks), code, null);
     }
 

@@ -125,7 +125,11 @@ public final class Explanation {
                                 .filter(grade -> grade.getValue().state() == LabGrade.State.FINAL)
                                 .map(grade -> grade.getKey() + " "
                                         + Numbers.text(100 * grade.getValue().fractionOfMax())
-                                        + (grade.getValue().max() == 0 ? "% as a bonus" : "%") + " with weight "
+                                        + (grade.getValue().max() == 0
+                                                        && grade.getValue().points() > 0
+                                                ? "% as a bonus"
+                                                : "%")
+                                        + " with weight "
                                         + Numbers.exact(rules.weight(grade.getKey())))
                                 .collect(Collectors.joining(", ", "total: " + row.totalText() + "% (", ")")));
     }
