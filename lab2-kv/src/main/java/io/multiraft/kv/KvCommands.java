@@ -18,8 +18,23 @@ public final class KvCommands {
                 .build();
     }
 
-    /** Creates a command from strings. */
+    /** Creates a command from strings, which must be valid for {@link #utf8}. */
     public static KvCommand command(Operation operation, String key, String value) {
-        return command(operation, ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
+        return command(operation, utf8(key), utf8(value));
+    }
+
+    /**
+     * Encodes a key or a value in UTF-8.
+     *
+     * @throws IllegalArgumentException if {@code text} contains half of a surrogate pair, for which Java would silently
+     *     write a question mark
+     */
+    public static ByteString utf8(String text) {
+        ByteString bytes = ByteString.copyFromUtf8(text);
+        if (!bytes.toStringUtf8().equals(text)) {
+            throw new IllegalArgumentException("a key or value contains half of a surrogate pair, which UTF-8 cannot"
+                    + " encode: cut strings only between characters, or use byte[]");
+        }
+        return bytes;
     }
 }

@@ -2,8 +2,8 @@
 package io.multiraft.txn;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
-import io.multiraft.storage.Keys;
 import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnOperation.Kind;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A list of reads, writes and conditions that takes effect entirely or not at all. Each operation sees the writes before
  * it. Immutable: {@code Transaction.EMPTY.expect("a", "1").put("a", "2")} is a compare-and-set. Strings are stored in
- * UTF-8.
+ * UTF-8; one that is cut inside a character causes an {@link IllegalArgumentException}.
  */
 public record Transaction(List<TxnOperation> operations) {
     /** The transaction without operations. */
@@ -43,32 +43,62 @@ public record Transaction(List<TxnOperation> operations) {
 
     /** Adds a read. */
     public Transaction get(String key) {
-        return with(Kind.GET, Keys.ofText(key), Optional.empty());
+        return with(Kind.GET, KvCommands.utf8(key), Optional.empty());
+    }
+
+    /** Like {@link #get(String)}, for any bytes. */
+    public Transaction get(byte[] key) {
+        return with(Kind.GET, ByteString.copyFrom(key), Optional.empty());
     }
 
     /** Adds a write. */
     public Transaction put(String key, String value) {
-        return with(Kind.PUT, Keys.ofText(key), Optional.of(Keys.ofText(value)));
+        return with(Kind.PUT, KvCommands.utf8(key), Optional.of(KvCommands.utf8(value)));
+    }
+
+    /** Like {@link #put(String, String)}, for any bytes. */
+    public Transaction put(byte[] key, byte[] value) {
+        return with(Kind.PUT, ByteString.copyFrom(key), Optional.of(ByteString.copyFrom(value)));
     }
 
     /** Adds an append. A missing key counts as an empty value. */
     public Transaction append(String key, String value) {
-        return with(Kind.APPEND, Keys.ofText(key), Optional.of(Keys.ofText(value)));
+        return with(Kind.APPEND, KvCommands.utf8(key), Optional.of(KvCommands.utf8(value)));
+    }
+
+    /** Like {@link #append(String, String)}, for any bytes. */
+    public Transaction append(byte[] key, byte[] value) {
+        return with(Kind.APPEND, ByteString.copyFrom(key), Optional.of(ByteString.copyFrom(value)));
     }
 
     /** Adds a deletion. A missing key is no error. */
     public Transaction delete(String key) {
-        return with(Kind.DELETE, Keys.ofText(key), Optional.empty());
+        return with(Kind.DELETE, KvCommands.utf8(key), Optional.empty());
+    }
+
+    /** Like {@link #delete(String)}, for any bytes. */
+    public Transaction delete(byte[] key) {
+        return with(Kind.DELETE, ByteString.copyFrom(key), Optional.empty());
     }
 
     /** Adds the condition that {@code key} has {@code value}. */
     public Transaction expect(String key, String value) {
-        return with(Kind.EXPECT, Keys.ofText(key), Optional.of(Keys.ofText(value)));
+        return with(Kind.EXPECT, KvCommands.utf8(key), Optional.of(KvCommands.utf8(value)));
+    }
+
+    /** Like {@link #expect(String, String)}, for any bytes. */
+    public Transaction expect(byte[] key, byte[] value) {
+        return with(Kind.EXPECT, ByteString.copyFrom(key), Optional.of(ByteString.copyFrom(value)));
     }
 
     /** Adds the condition that {@code key} does not exist. */
     public Transaction expectMissing(String key) {
-        return with(Kind.EXPECT, Keys.ofText(key), Optional.empty());
+        return with(Kind.EXPECT, KvCommands.utf8(key), Optional.empty());
+    }
+
+    /** Like {@link #expectMissing(String)}, for any bytes. */
+    public Transaction expectMissing(byte[] key) {
+        return with(Kind.EXPECT, ByteString.copyFrom(key), Optional.empty());
     }
 
     /** Adds any operation, with any bytes. */
@@ -78,6 +108,11 @@ public record Transaction(List<TxnOperation> operations) {
         List<TxnOperation> longer = new ArrayList<>(operations);
         longer.add(operation.build());
         return new Transaction(longer);
+    }
+
+    /** Whether the transaction consists only of reads and conditions. */
+    public boolean isReadOnly() {
+        return operations.stream().map(TxnOperation::getKind).allMatch(kind -> kind == Kind.GET || kind == Kind.EXPECT);
     }
 
     /** The result of a transaction that is too large to be sent; empty if it is not. */

@@ -17,8 +17,23 @@ public sealed interface TxnResult {
             values = List.copyOf(values);
         }
 
-        /** The {@link #values} as UTF-8. */
+        /** Copies of the {@link #values}. */
+        public List<Optional<byte[]>> bytes() {
+            return values.stream()
+                    .map(value -> value.map(ByteString::toByteArray))
+                    .toList();
+        }
+
+        /**
+         * The {@link #values} as UTF-8.
+         *
+         * @throws IllegalStateException if one of them is not valid UTF-8
+         */
         public List<Optional<String>> texts() {
+            if (!values.stream().flatMap(Optional::stream).allMatch(ByteString::isValidUtf8)) {
+                throw new IllegalStateException(
+                        "the transaction has committed, but has read a value that is not UTF-8: use bytes()");
+            }
             return values.stream()
                     .map(value -> value.map(ByteString::toStringUtf8))
                     .toList();

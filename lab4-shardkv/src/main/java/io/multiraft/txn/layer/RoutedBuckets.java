@@ -15,6 +15,7 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.txn.Buckets;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnRequest;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,8 +39,10 @@ final class RoutedBuckets implements Buckets {
     private final Deque<Router> idleRouters = new ArrayDeque<>();
 
     private int routerCount;
+    private int pendingReleases;
+    private Runnable afterReleases = () -> {};
 
-    private record Request(KvCommand command, Consumer<TxnReply> onReply) {}
+    private record Request(KvCommand command, boolean isRepeatable, Consumer<TxnReply> onReply) {}
 
     /** {@code configClient} has been started. */
     RoutedBuckets(
@@ -70,7 +73,7 @@ final class RoutedBuckets implements Buckets {
     @Override
     public void send(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
         Deque<Request> queue = queues.computeIfAbsent(bucket, ignored -> new ArrayDeque<>());
-        queue.add(new Request(TxnCommands.wrap(keyIn(bucket), request), onReply));
+        queue.add(new Request(TxnCommands.wrap(keyIn(bucket), request), TxnCommands.isRepeatable(request), onReply));
         if (queue.size() == 1) {
             sendFirst(queue);
         }
@@ -81,7 +84,7 @@ final class RoutedBuckets implements Buckets {
                 ? new Router(newClient.get(), context, "router-" + ++routerCount)
                 : idleRouters.pop();
         router.send(queue.element().command(), reply -> {
-            idleRouters.push(router);
+            release(router, queue.element(), reply);
             List<Request> ended = new ArrayList<>(List.of(queue.remove()));
             if (reply.getStatus() == TxnReply.Status.NO_REPLY && !reply.getRefused()) {
                 ended.addAll(queue); // otherwise, the queue would grow for as long as the group is down
@@ -91,6 +94,37 @@ final class RoutedBuckets implements Buckets {
             }
             ended.forEach(request -> request.onReply().accept(reply));
         });
+    }
+
+    /** Makes {@code router} idle. A large reply is first removed from its session, because no retry needs it any more. */
+    private void release(Router router, Request answered, TxnReply reply) {
+        if (reply.getSerializedSize() <= TxnCommands.MAX_KEPT_REPLY_BYTES || answered.isRepeatable()) {
+            idleRouters.push(router);
+            return;
+        }
+        pendingReleases++;
+        router.send(TxnCommands.wrap(answered.command().getKey(), TxnCommands.RELEASE), released -> {
+            idleRouters.push(router);
+            if (--pendingReleases == 0) {
+                runAfterReleases();
+            }
+        });
+    }
+
+    /** Runs {@code action} when no session has a large reply, at the latest after {@code limit}. One action at a time. */
+    void awaitReleases(Duration limit, Runnable action) {
+        if (pendingReleases == 0) {
+            action.run();
+        } else {
+            afterReleases = action;
+            context.setTimer("txn/releases", limit, this::runAfterReleases);
+        }
+    }
+
+    private void runAfterReleases() {
+        Runnable action = afterReleases;
+        afterReleases = () -> {};
+        action.run();
     }
 
     private record StartedConfigClient(ConfigClient shared) implements ConfigClient {

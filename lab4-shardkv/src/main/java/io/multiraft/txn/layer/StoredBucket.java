@@ -22,11 +22,17 @@ final class StoredBucket implements Bucket {
     private final Application<KvCommand> store;
     private final State state;
     private final TxnTables tables;
+    private boolean hasChanged;
 
     StoredBucket(Application<KvCommand> store, State state) {
         this.store = store;
         this.state = state;
         this.tables = new TxnTables(state);
+    }
+
+    /** Whether the participant has written anything through this object. */
+    boolean hasChanged() {
+        return hasChanged;
     }
 
     @Override
@@ -37,6 +43,7 @@ final class StoredBucket implements Bucket {
 
     @Override
     public void write(ByteString key, Optional<ByteString> value) {
+        hasChanged = true;
         KvReply reply =
                 execute(value.isPresent() ? Operation.PUT : Operation.DELETE, key, value.orElse(ByteString.EMPTY));
         if (reply.getError() == ErrorCode.TOO_LARGE) {
@@ -57,6 +64,7 @@ final class StoredBucket implements Bucket {
 
     @Override
     public void putLock(ByteString key, Lock lock) {
+        hasChanged = true;
         ByteString encoded = encode(lock);
         if (getLock(key).isEmpty()) {
             setLockCount(tables.lockCount() + 1);
@@ -66,6 +74,7 @@ final class StoredBucket implements Bucket {
 
     @Override
     public void deleteLock(ByteString key) {
+        hasChanged = true;
         if (getLock(key).isPresent()) {
             state.delete(TxnTables.LOCKS.concat(key));
             setLockCount(tables.lockCount() - 1);
@@ -87,11 +96,13 @@ final class StoredBucket implements Bucket {
 
     @Override
     public void putRecord(TxnRecord record) {
+        hasChanged = true;
         state.put(TxnTables.nameOfRecord(record.getId()), encode(record));
     }
 
     @Override
     public void deleteRecord(long id) {
+        hasChanged = true;
         state.delete(TxnTables.nameOfRecord(id));
     }
 

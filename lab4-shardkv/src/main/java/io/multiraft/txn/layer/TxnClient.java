@@ -34,7 +34,7 @@ public final class TxnClient implements Node {
     private final Deque<Call> calls = new ArrayDeque<>();
 
     private NodeContext context;
-    private Optional<Buckets> buckets = Optional.empty();
+    private Optional<RoutedBuckets> buckets = Optional.empty();
     private Optional<TxnCoordinator> coordinator = Optional.empty();
 
     private static final class Call {
@@ -89,7 +89,7 @@ public final class TxnClient implements Node {
         }
         try {
             if (coordinator.isEmpty()) {
-                coordinator = Optional.of(layer.coordinator(context, buckets.get(), options));
+                coordinator = Optional.of(layer.coordinator(context, new ObservedBuckets(buckets.get()), options));
             }
             coordinator.get().execute(call.transaction, result -> end(call, result));
         } catch (TodoException e) {
@@ -102,8 +102,7 @@ public final class TxnClient implements Node {
         configClient.execute(ConfigCommands.query(ConfigCommands.LATEST), result -> {
             if (result instanceof ConfigResult.Found found) {
                 int count = found.config().buckets().size();
-                buckets = Optional.of(
-                        new ObservedBuckets(new RoutedBuckets(context, layer.clients(), configClient, options, count)));
+                buckets = Optional.of(new RoutedBuckets(context, layer.clients(), configClient, options, count));
                 begin(call);
             } else {
                 end(call, new TxnResult.Aborted("no config server has replied"));
@@ -116,6 +115,12 @@ public final class TxnClient implements Node {
             throw new IllegalStateException("a transaction has a second result: " + result);
         }
         call.hasResult = true;
+        // a program may end as soon as it has the result
+        Runnable report = () -> report(call, result);
+        buckets.ifPresentOrElse(routed -> routed.awaitReleases(options.attemptTimeout(), report), report);
+    }
+
+    private void report(Call call, TxnResult result) {
         boolean gaveUp = result instanceof TxnResult.Aborted || result instanceof TxnResult.Unknown;
         call.onResult.accept(
                 gaveUp && call.refusal.isPresent() ? new TxnResult.Unsupported(call.refusal.get()) : result);

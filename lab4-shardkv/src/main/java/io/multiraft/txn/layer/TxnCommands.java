@@ -34,6 +34,14 @@ public final class TxnCommands {
     /** Precedes the cursor in a Get for {@link Leftovers}, and the page in its reply. */
     static final ByteString INSPECTION = Keys.ofText("\0multiraft.txn.Leftovers\0");
 
+    /** Has no effect, except that its empty reply replaces the one in its sender's session. */
+    static final TxnRequest RELEASE = TxnRequest.newBuilder()
+            .setExtra(Keys.ofText("\0multiraft.txn.Release\0"))
+            .build();
+
+    /** Sessions never expire, so a longer reply must not stay in one. */
+    static final int MAX_KEPT_REPLY_BYTES = 1 << 10;
+
     private TxnCommands() {}
 
     /** A key that belongs to {@code bucket}. */
@@ -55,12 +63,20 @@ public final class TxnCommands {
                 .build();
     }
 
+    /** Whether {@code command} has the operation of a wrapped request. */
+    public static boolean isWrapped(KvCommand command) {
+        return command.getOperationValue() == OPERATION;
+    }
+
+    /** Whether {@code request} is a whole transaction without writes. Each execution of it gives a right answer. */
+    static boolean isRepeatable(TxnRequest request) {
+        return request.getType() == TxnRequest.Type.RUN && new Transaction(request.getOperationsList()).isReadOnly();
+    }
+
     /** The request that {@code command} carries, if it carries one. */
     public static Optional<TxnRequest> requestIn(KvCommand command) {
         try {
-            return command.getOperationValue() == OPERATION
-                    ? Optional.of(TxnRequest.parseFrom(command.getValue()))
-                    : Optional.empty();
+            return isWrapped(command) ? Optional.of(TxnRequest.parseFrom(command.getValue())) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty(); // the store refuses the operation
         }

@@ -63,15 +63,24 @@ public final class TxnStore implements Application<KvCommand> {
         Optional<TxnRequest> request = TxnCommands.requestIn(command);
         if (request.isPresent()) {
             onActivity.accept(command.getKey());
-            TxnReply reply = participant.get().handle(request.get(), new StoredBucket(store, state));
-            // even LOCKED is recorded: a delayed duplicate must not lock what its sender believes to be free
-            return ExecutionResult.recorded(
-                    TxnCommands.replyWith(StoredBucket.encode(reply)).toByteString());
+            return handle(request.get(), new StoredBucket(store, state));
         }
         Optional<ByteString> reply = intercept(command, state);
         return reply.isPresent()
                 ? ExecutionResult.notRecorded(reply.get())
                 : store.execute(command, new ValueView(state));
+    }
+
+    private ExecutionResult handle(TxnRequest request, StoredBucket bucket) {
+        TxnReply reply = request.equals(TxnCommands.RELEASE)
+                ? TxnReply.getDefaultInstance()
+                : participant.get().handle(request, bucket);
+        // even LOCKED is recorded: a delayed duplicate must not lock what its sender believes to be free
+        boolean isRecorded = reply.getSerializedSize() <= TxnCommands.MAX_KEPT_REPLY_BYTES
+                || bucket.hasChanged()
+                || !TxnCommands.isRepeatable(request);
+        return new ExecutionResult(
+                TxnCommands.replyWith(StoredBucket.encode(reply)).toByteString(), isRecorded);
     }
 
     @Override

@@ -185,12 +185,15 @@ final class Bank implements AutoCloseable {
         if (!(execute(client, reads) instanceof TxnResult.Committed committed)) {
             return Optional.empty();
         }
+        // not texts(), which throws if faulty code has stored bytes that are no text
+        List<Optional<String>> texts = committed.values().stream()
+                .map(value -> value.map(ByteString::toStringUtf8))
+                .toList();
         if (committed.values().size() != keys.size()) {
             throw new Violation(
-                    Property.PROTOCOL,
-                    "A transaction with " + keys.size() + " Gets has returned " + committed.texts() + ".");
+                    Property.PROTOCOL, "A transaction with " + keys.size() + " Gets has returned " + texts + ".");
         }
-        return Optional.of(committed.texts().stream().map(BankAccount::parse).toList());
+        return Optional.of(texts.stream().map(BankAccount::parse).toList());
     }
 
     private TxnResult execute(int client, Transaction transaction) throws InterruptedException {
