@@ -343,6 +343,11 @@ public final class Host implements AutoCloseable {
         }
 
         @Override
+        public void streamClosed(Address peer) {
+            config.listener().streamClosed(address, peer);
+        }
+
+        @Override
         public void messageDropped(Address peer, String method, String reason) {
             config.listener().messageDropped(address, peer, method, reason);
         }

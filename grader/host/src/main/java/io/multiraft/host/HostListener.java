@@ -33,6 +33,9 @@ public interface HostListener {
      */
     default void messageDropped(Address node, Address peer, String method, String reason) {}
 
+    /** The stream to {@code peer} has ended, so the requests that were sent on it will get no reply. */
+    default void streamClosed(Address node, Address peer) {}
+
     /** The writes of a batch of events are on disk, which has taken {@code nanos}. */
     default void synced(Address node, long nanos) {}
 

@@ -5,21 +5,31 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.StreamObserver;
+import io.multiraft.host.rpc.Frame;
+import io.multiraft.host.rpc.HostServiceGrpc;
+import io.multiraft.host.rpc.Item;
 import io.multiraft.host.storage.VolatileStorage;
+import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -117,5 +127,36 @@ class HostCallsTest extends HostTestBase {
         assertThat(allArrived.await(20, SECONDS)).isTrue();
         receiver.stop();
         assertThat(arrivedTerms).hasSize(calls).isSorted();
+    }
+
+    @Test
+    void aCallerThatReadsLateLosesNoReply() throws Exception {
+        MethodDescriptor<RequestVoteRequest, ?> vote = RaftServiceGrpc.getRequestVoteMethod();
+        LogEntry large = LogEntry.newBuilder()
+                .setCommand(ByteString.copyFrom(new byte[500_000]))
+                .build();
+        Host server = start(
+                serverConfig(),
+                new VolatileStorage(),
+                (context, services) -> services.handle(
+                        vote.toBuilder(vote.getRequestMarshaller(), ProtoUtils.marshaller(large))
+                                .build(),
+                        request -> large));
+        BlockingClientCall<Frame, Frame> stream =
+                HostServiceGrpc.newBlockingV2Stub(channelTo(server)).exchange();
+        Item item = Item.newBuilder().setMethod(vote.getFullMethodName()).build();
+        Frame burst =
+                Frame.newBuilder().addAllItems(Collections.nCopies(64, item)).build();
+        stream.write(burst);
+        int replies = stream.read().getItemsCount();
+        for (int i = 0; i < TransportLimits.DEFAULT.maxUnhandledFrames(); i++) {
+            stream.write(Frame.newBuilder().addItems(item).build());
+        }
+        stream.write(burst); // its replies would not fit beside those of the first one
+        stream.halfClose();
+        while (stream.hasNext()) {
+            replies += stream.read().getItemsCount();
+        }
+        assertThat(replies).isEqualTo(128 + TransportLimits.DEFAULT.maxUnhandledFrames());
     }
 }

@@ -120,7 +120,7 @@ class HostRefusalsTest extends HostTestBase {
     }
 
     @Test
-    void aHostIsHealthyOnceItsNodeHasStarted() throws Exception {
+    void aHostIsHealthyFromTheStartOfItsNodeUntilItStops() throws Exception {
         Host host = open(serverConfig(), new VolatileStorage());
         Iterator<HealthCheckResponse> health =
                 HealthGrpc.newBlockingStub(channelTo(host)).watch(HealthCheckRequest.getDefaultInstance());
@@ -129,5 +129,7 @@ class HostRefusalsTest extends HostTestBase {
         host.start(report -> new Adder(List.of())).join();
 
         assertThat(health.next().getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+        host.stop();
+        assertThat(health.next().getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);
     }
 }

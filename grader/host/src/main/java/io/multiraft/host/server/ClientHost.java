@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs client nodes and lets ordinary code call them. All clients share one host, and thus one thread and the same
@@ -36,10 +37,12 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
     private final Map<Long, Consumer<Reply<ByteString>>> pendingActions = new ConcurrentHashMap<>();
     private final AtomicLong lastActionId = new AtomicLong();
     private final Host host;
+    private Consumer<Node> starter;
+    private int startedCount;
 
-    private ClientHost(Address name, List<C> clients) throws IOException {
+    private ClientHost(HostConfig config, List<C> clients) throws IOException {
         this.clients = List.copyOf(clients);
-        this.host = Host.open(HostConfig.client(name), new VolatileStorage());
+        this.host = Host.open(config, new VolatileStorage());
     }
 
     /**
@@ -50,8 +53,19 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
      * @throws IOException if the host cannot be opened
      */
     public static <C extends Node> ClientHost<C> open(Address name, List<C> clients) throws IOException {
-        ClientHost<C> opened = new ClientHost<>(name, clients);
-        CompletableFuture<Void> started = opened.host.start(report -> opened::startClients);
+        return open(HostConfig.client(name), UnaryOperator.identity(), clients);
+    }
+
+    /**
+     * Like {@link #open(Address, List)}.
+     *
+     * @param network wraps the context through which all calls leave, with the addresses of their real receivers
+     */
+    public static <C extends Node> ClientHost<C> open(
+            HostConfig config, UnaryOperator<NodeContext> network, List<C> clients) throws IOException {
+        ClientHost<C> opened = new ClientHost<>(config, clients);
+        CompletableFuture<Void> started = opened.host.start(
+                report -> (context, services) -> opened.startClients(network.apply(context), services));
         try {
             started.join();
             return opened;
@@ -63,9 +77,8 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
 
     private void startClients(NodeContext context, Services services) {
         GroupRouter router = new GroupRouter(context, List.of(), group -> {});
-        for (int i = 0; i < clients.size(); i++) {
-            clients.get(i).start(new ScopedNodeContext(router, "client-" + i), services);
-        }
+        starter = client -> client.start(new ScopedNodeContext(router, "client-" + startedCount++), services);
+        clients.forEach(starter);
         services.handleTask(
                 RUN,
                 (actionId, reply) ->
@@ -93,6 +106,11 @@ public final class ClientHost<C extends Node> implements AutoCloseable {
                     reply.send(ByteString.EMPTY);
                 }));
         return host.submit(RUN, Keys.ofLong(actionId)).thenApply(done -> result.get());
+    }
+
+    /** Starts one more client, which has no index. Only an action of {@link #call} may call this method. */
+    public void start(Node client) {
+        starter.accept(client);
     }
 
     /** Calls {@link io.multiraft.host.StageLatencies#reset} on the event loop. */

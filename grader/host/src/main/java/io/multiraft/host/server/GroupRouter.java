@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
+import com.google.common.collect.Maps;
 import io.grpc.MethodDescriptor;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.DescribeRequest;
@@ -30,6 +31,9 @@ import java.util.function.Consumer;
  *
  * <p>To learn members and leaders, the router regularly asks the groups that the node calls. The config servers also
  * reply with the members of all other groups, so a group is found even if none of its first servers is left.
+ *
+ * <p>A restore from a backup takes a group back to an earlier term, and perhaps to earlier members. So if the known
+ * leader stays silent, the router also asks the former members, and believes any server that says that it leads.
  */
 final class GroupRouter extends ForwardingNodeContext {
     private static final String TIMER = "host/router";
@@ -41,6 +45,9 @@ final class GroupRouter extends ForwardingNodeContext {
 
     /** A group is in use for this long after a call. Afterwards, it is asked at this interval, or not at all. */
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+
+    /** After this time without a reply of the known leader, the group may have been restored from a backup. */
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
 
     private static final CallOptions CALL_OPTIONS = CallOptions.DEFAULT.withDeadline(Duration.ofSeconds(2));
 
@@ -64,6 +71,12 @@ final class GroupRouter extends ForwardingNodeContext {
         /** Whether the group is known to be part of the node's cluster, and has not merely replied at some address. */
         private boolean isOfOwnCluster;
 
+        /** Whether the group has gone back to earlier members. The node may know only later ones. */
+        private boolean isRestored;
+
+        /** When the group was first asked after the last reply of its leader; {@code Long.MAX_VALUE} if it was not. */
+        private long silentSinceMicros = Long.MAX_VALUE;
+
         private long inUseUntilMicros;
         private long askedAtMicros = Long.MIN_VALUE / 2;
 
@@ -80,8 +93,12 @@ final class GroupRouter extends ForwardingNodeContext {
             return Members.of(known.getMembers()).voters();
         }
 
+        boolean hasChanged() {
+            return isRestored || KnownGroups.hasChanged(known);
+        }
+
         Address receiverInsteadOf(Address peer) {
-            if (!KnownGroups.hasChanged(known)) {
+            if (!hasChanged()) {
                 return peer;
             }
             List<Address> voters = voters();
@@ -96,9 +113,7 @@ final class GroupRouter extends ForwardingNodeContext {
             if (known.getDirectoriesCount() == 0) {
                 return 0;
             }
-            return (isOfOwnCluster ? 4 : 0)
-                    + (KnownGroups.hasChanged(known) ? 2 : 0)
-                    + (voters().contains(address) ? 2 : 1);
+            return (isOfOwnCluster ? 4 : 0) + (hasChanged() ? 2 : 0) + (voters().contains(address) ? 2 : 1);
         }
     }
 
@@ -152,10 +167,11 @@ final class GroupRouter extends ForwardingNodeContext {
     }
 
     private void askIfDue(Group group) {
-        Duration whileInUse = KnownGroups.hasChanged(group.known) ? CHANGED_INTERVAL : UNCHANGED_INTERVAL;
+        Duration whileInUse = group.hasChanged() ? CHANGED_INTERVAL : UNCHANGED_INTERVAL;
         if (nowMicros() - group.askedAtMicros >= micros(isInUse(group) ? whileInUse : IDLE_INTERVAL)) {
             group.askedAtMicros = nowMicros();
-            for (Address voter : group.voters()) {
+            group.silentSinceMicros = Math.min(group.silentSinceMicros, nowMicros());
+            for (Address voter : serversToAsk(group)) {
                 super.call(
                         voter,
                         GroupServiceGrpc.getDescribeMethod(),
@@ -166,6 +182,19 @@ final class GroupRouter extends ForwardingNodeContext {
         }
     }
 
+    private boolean isSilent(Group group) {
+        return nowMicros() - group.silentSinceMicros >= micros(MAX_SILENCE);
+    }
+
+    /** What seems a restore may be a deposed leader that is cut off, so the later members are still asked afterwards. */
+    private Set<Address> serversToAsk(Group group) {
+        Set<Address> servers = new LinkedHashSet<>(group.voters());
+        if (group.isRestored || (group.hasChanged() && isSilent(group))) {
+            servers.addAll(Maps.filterValues(groups, group::equals).keySet());
+        }
+        return servers;
+    }
+
     private void handleView(Address asked, GroupView view) {
         if (!view.hasGroup()) {
             return;
@@ -173,6 +202,17 @@ final class GroupRouter extends ForwardingNodeContext {
         view.getOtherGroupsMap().values().forEach(this::learn);
         Group group = merge(view.getGroup(), false);
         assign(asked, group); // the node may know the server by another name
+        boolean leads = view.getLeader().equals(view.getAddress().isEmpty() ? asked.text() : view.getAddress());
+        if (leads && isSilent(group)) {
+            group.isRestored |= !view.getGroup().getMembers().equals(group.known.getMembers());
+            group.known = view.getGroup();
+            group.term = view.getTerm();
+        }
+        if (leads
+                && view.getTerm() >= group.term
+                && view.getGroup().getMembers().equals(group.known.getMembers())) {
+            group.silentSinceMicros = Long.MAX_VALUE;
+        }
         if (view.getTerm() >= group.term && !view.getLeader().isEmpty()) {
             group.term = view.getTerm();
             group.leader = Optional.of(new Address(view.getLeader()));

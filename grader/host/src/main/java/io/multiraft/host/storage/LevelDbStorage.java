@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.impl.Iq80DBFactory;
@@ -67,6 +68,18 @@ public final class LevelDbStorage implements DurableStorage {
          * every 8 MiB of commands.
          */
         static final Limits DEFAULT = new Limits(WriteAheadLog.SEGMENT_BYTES, 28 << 20);
+
+        private static final long MAX_SLOWDOWN_NANOS = 100_000_000;
+        private static final long SLOWDOWN_NANOS_PER_BYTE = 200;
+
+        /**
+         * How long a commit pauses while the previous flush is running. Many short pauses leave time for heartbeats,
+         * whereas one long wait for the flush would cost the group its leader.
+         */
+        long slowdownNanos(long unflushedBytes, long commitBytes) {
+            double pressure = Math.max(0, (double) unflushedBytes / flushBytes - 0.5);
+            return Math.min(MAX_SLOWDOWN_NANOS, (long) (pressure * commitBytes * SLOWDOWN_NANOS_PER_BYTE));
+        }
 
         /** Size of a batch for LevelDB. */
         int batchBytes() {
@@ -438,6 +451,8 @@ public final class LevelDbStorage implements DurableStorage {
         // If LevelDB cannot keep up, writes must wait; otherwise they would use up the memory or the disk.
         if (flush.isDone() || isFlushOverdue()) {
             Background.await(flush);
+        } else {
+            LockSupport.parkNanos(limits.slowdownNanos(unflushedBytes(), uncommittedChanges.size()));
         }
         if (uncommittedChanges.size() > 0) {
             log.append(uncommittedChanges.encoded());

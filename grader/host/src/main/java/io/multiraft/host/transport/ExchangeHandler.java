@@ -41,6 +41,9 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
     /** Further refusals for a caller that does not read them are dropped. So many fit into one frame. */
     private static final int MAX_QUEUED_REFUSALS = 4_096;
 
+    /** A full queue of replies stops further requests. Those that have arrived may fill it to this multiple of its size. */
+    private static final long REPLY_QUEUE_FACTOR = 6;
+
     private final TransportLimits limits;
     private final TransportListener listener;
     private final ConnectionGuard guard;
@@ -90,9 +93,10 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         private final ServerCall<Frame, Frame> call;
         private final Address from;
         private final Caller caller;
-        private final SendQueue replies = new SendQueue(limits);
+        private final SendQueue replies = new SendQueue(limits, REPLY_QUEUE_FACTOR * limits.maxQueuedBytesPerPeer());
         private final List<Refusal> refusals = new ArrayList<>();
         private long pendingRequests;
+        private int framesToRequest;
 
         /** Present once the caller has sent its last request. */
         private Optional<Future<?>> timeout = Optional.empty();
@@ -120,8 +124,15 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         }
 
         private void requestNextFrame() {
-            if (!closed) {
-                call.request(1);
+            framesToRequest++;
+            requestFramesIfRepliesFit();
+        }
+
+        private void requestFramesIfRepliesFit() {
+            if (!closed && framesToRequest > 0 && replies.bytes() < limits.maxQueuedBytesPerPeer()) {
+                int count = framesToRequest;
+                framesToRequest = 0;
+                call.request(count);
             }
         }
 
@@ -156,6 +167,7 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
                 return;
             }
             replies.flush(System.nanoTime(), call::isReady, call::sendMessage);
+            requestFramesIfRepliesFit();
             if (!refusals.isEmpty() && call.isReady()) {
                 call.sendMessage(Frame.newBuilder().addAllRefusals(refusals).build());
                 refusals.clear();

@@ -66,7 +66,7 @@ final class PeerConnection {
         this.loop = loop;
         this.limits = limits;
         this.listener = listener;
-        this.sendQueue = new SendQueue(limits);
+        this.sendQueue = new SendQueue(limits, limits.maxQueuedBytesPerPeer());
     }
 
     /** Queues a request for the next {@link #flush}, or drops it if the queue is full. */
@@ -150,6 +150,7 @@ final class PeerConnection {
         }
         stream = Optional.empty();
         backOff();
+        listener.streamClosed(peer);
     }
 
     private void backOff() {

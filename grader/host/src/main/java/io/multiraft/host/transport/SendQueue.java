@@ -16,12 +16,14 @@ final class SendQueue {
     private static final int ITEM_OVERHEAD_BYTES = 5;
 
     private final TransportLimits limits;
+    private final long maxBytes;
     private final ArrayDeque<QueuedItem> items = new ArrayDeque<>();
     private long bytes;
 
     private record QueuedItem(Item item, int bytes, long deadlineNanos) {}
 
-    SendQueue(TransportLimits limits) {
+    SendQueue(TransportLimits limits, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.limits = limits;
     }
 
@@ -44,7 +46,7 @@ final class SendQueue {
             remove();
         }
         int size = item.getSerializedSize() + ITEM_OVERHEAD_BYTES;
-        if (size > limits.maxMessageBytes() || bytes + size > limits.maxQueuedBytesPerPeer()) {
+        if (size > limits.maxMessageBytes() || bytes + size > maxBytes) {
             return false;
         }
         items.add(new QueuedItem(item, size, deadlineNanos));

@@ -276,7 +276,10 @@ public final class Transport {
     /** Stops listening and closes all connections, without waiting for this to complete. Queued messages are lost. */
     public void close() {
         closed = true;
-        server.ifPresent(Server::shutdownNow);
+        server.ifPresent(running -> {
+            health.get().enterTerminalState();
+            loop.execute(running::shutdownNow); // after the task that sends the last status to the watchers
+        });
         connections.values().forEach(PeerConnection::close);
         List.copyOf(temporaryChannels).forEach(ManagedChannel::shutdownNow);
         connections.clear();

@@ -8,8 +8,8 @@ import java.time.Duration;
  *
  * @param maxFrameBytes maximum size of a frame, unless a single item is larger
  * @param maxMessageBytes maximum size of a message; larger ones are dropped by the sender and rejected by the receiver
- * @param maxQueuedBytesPerPeer maximum size of the queue of requests to one peer, and of the queue of replies to one
- *     client; further messages are dropped
+ * @param maxQueuedBytesPerPeer maximum size of the queue of requests to one peer; further ones are dropped. With
+ *     so many bytes of replies queued for one client, no more of its requests are read
  * @param maxUnhandledFrames maximum number of frames of one stream that have been received but not yet handled by the
  *     node; at this limit, flow control slows down the sender
  * @param maxPendingUnaryCalls maximum number of unary calls without a reply; further calls are rejected

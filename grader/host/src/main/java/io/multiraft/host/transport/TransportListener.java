@@ -37,6 +37,9 @@ public interface TransportListener {
      */
     void messageDropped(Address peer, String method, String reason);
 
+    /** The stream to {@code peer} has ended, so the requests that were sent on it will get no reply. */
+    default void streamClosed(Address peer) {}
+
     /** Sends the reply to one request. */
     interface ReplySender {
         /** Queues the reply for the next {@link Transport#flush}. Called at most once, on the event loop. */

@@ -14,6 +14,7 @@ import io.multiraft.raft.rpc.MemberList;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GroupRouterTest {
@@ -144,5 +145,32 @@ class GroupRouterTest {
         router.learn(group("y", 3, "a", "z"));
         router.learn(group("x", 9, "b", "a"));
         assertThat(receiverOfCallTo("a")).isEqualTo("a");
+    }
+
+    @Test
+    void callsFollowARestoreToEarlierMembersAndToAnEarlierTerm() {
+        reply("d", view(group("x", 9, "d", "abc"), 7, "d"));
+        receiverOfCallTo("d");
+        for (GroupView.Builder restored : List.of(
+                view(group("x", 5, "bc", "a"), 4, "c"),
+                view(group("x", 5, "bc", "a"), 3, "b"),
+                view(group("x", 0, "a", ""), 1, "a"))) {
+            context.views.clear();
+            reply(restored.getLeader(), restored);
+            context.run(Duration.ofSeconds(15));
+            assertThat(receiverOfCallTo("d")).isEqualTo(restored.getLeader());
+        }
+    }
+
+    @Test
+    void aDeposedLeaderMisleadsOnlyWhileThePresentOneIsSilent() {
+        KnownGroup present = group("x", 9, "b", "a");
+        router.learn(present);
+        reply("a", view(group("x", 0, "a", ""), 1, "a"));
+        receiverOfCallTo("a");
+        context.run(Duration.ofSeconds(15));
+        reply("b", view(present, 2, "b"));
+        context.run(Duration.ofSeconds(15));
+        assertThat(Stream.generate(() -> receiverOfCallTo("a")).limit(30)).containsOnly("b");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.raft.RaftOptions;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
@@ -379,5 +380,16 @@ class LevelDbStorageTest {
             records.forEachRemaining(each -> keys.add(each.key()));
         }
         return keys;
+    }
+
+    @Test
+    void aSlowFlushDelaysCommitsGraduallyAndByLessThanAnElectionTimeout() {
+        LevelDbStorage.Limits limits = LevelDbStorage.Limits.DEFAULT;
+        assertThat(Stream.of(14, 20, 28, 55).map(mebibytes -> limits.slowdownNanos(mebibytes << 20, 500_000)))
+                .startsWith(0L)
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(limits.slowdownNanos(55 << 20, 4 << 20))
+                .isLessThan(RaftOptions.DEFAULT.electionTimeoutMin().toNanos());
     }
 }
