@@ -22,6 +22,7 @@ import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.storage.Keys;
+import io.multiraft.txn.layer.TxnCommands;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,11 @@ final class MeasuredNode implements Node, HostListener {
     private BiConsumer<StatusRequest, Reply<StatusReply>> shardStatus =
             (request, reply) -> reply.send(StatusReply.getDefaultInstance());
 
+    /** The operation of requests of transactions, which {@code kv.proto} does not declare. */
+    private enum UndeclaredOperation {
+        TXN
+    }
+
     private record Kind(Enum<?> operation, Enum<?> result) {
         static Kind of(Object request, Object reply) {
             if (request instanceof ConfigRequest config) {
@@ -61,7 +67,9 @@ final class MeasuredNode implements Node, HostListener {
             }
             KvCommand command =
                     request instanceof ShardRequest sharded ? sharded.getCommand() : ((KvRequest) request).getCommand();
-            return new Kind(command.getOperation(), ((KvReply) reply).getError());
+            return new Kind(
+                    TxnCommands.isWrapped(command) ? UndeclaredOperation.TXN : command.getOperation(),
+                    ((KvReply) reply).getError());
         }
     }
 

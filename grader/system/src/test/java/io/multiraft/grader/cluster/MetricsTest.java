@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Resources;
+import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.host.rpc.StatusReply;
@@ -15,10 +16,15 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.txn.TxnMessages;
+import io.multiraft.txn.layer.TxnCommands;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,8 +35,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The metrics of a config server and a shard server that has executed three commands. */
+/** The metrics of a config server and a shard server that has executed a few commands. */
 @Tag("ci")
 class MetricsTest {
     private static final StringWriter OUTPUT = new StringWriter();
@@ -58,6 +66,9 @@ class MetricsTest {
             admin.execute(ConfigCommands.join(Map.of(1L, List.of(shard))));
             ReferenceGroup.await(
                     MetricsTest::scrape, text -> text.contains("multiraft_config_version{server=\"shard 1-1\"} 1.0"));
+            client.call(
+                    ShardKvServiceGrpc.getDoCommandMethod(),
+                    ShardRequest.newBuilder().setCommand(TxnCommands.wrap(ByteString.EMPTY, TxnMessages.forget(1))));
             for (Operation operation : List.of(Operation.GET, Operation.PUT, Operation.PUT)) {
                 client.call(
                         ShardKvServiceGrpc.getDoCommandMethod(),
@@ -89,6 +100,7 @@ class MetricsTest {
                         "multiraft_term{S} " + (double) status.getTerm(),
                         "multiraft_commit_index{S} " + (double) status.getCommitIndex(),
                         "multiraft_commands_total{operation=put,result=ok,S} 2.0",
+                        "multiraft_commands_total{operation=txn,result=ok,S} 1.0",
                         "multiraft_commands_total{operation=get,result=no_such_key,S} 1.0",
                         "multiraft_command_duration_seconds_count{operation=put,S} 2",
                         "multiraft_buckets{S,status=serving} 10.0",
@@ -104,6 +116,22 @@ class MetricsTest {
         assertThat(scrape())
                 .contains("multiraft_up{server=\"config 1\"} 0.0")
                 .doesNotContainPattern("multiraft_role.*config");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited",
+                "application/openmetrics-text;version=1.0.0",
+                "text/plain;version=0.0.4"
+            })
+    void eachFormatOfPrometheusHasThem(String type) throws IOException {
+        URLConnection connection = url.toURL().openConnection();
+        connection.setRequestProperty("Accept", type + ",*/*;q=0.1");
+        try (InputStream body = connection.getInputStream()) {
+            assertThat(connection.getContentType().replace(" ", "")).startsWith(type);
+            assertThat(body).asString(StandardCharsets.ISO_8859_1).contains("multiraft_up", "multiraft_sync_duration");
+        }
     }
 
     @Test
