@@ -13,19 +13,25 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Where the lines of an export go. */
 public sealed interface ExportTarget extends Closeable {
 
-    /** Opens {@code file}; {@code -} is standard output. */
-    static ExportTarget open(Path file) throws IOException {
-        if (file.toString().equals("-") || file.equals(Path.of("/dev/stdout"))) {
+    /** Opens {@code name}; {@code -} is standard output. */
+    static ExportTarget open(Path name) throws IOException {
+        if (name.toString().equals("-") || name.equals(Path.of("/dev/stdout"))) {
             return new Pipe(System.out, false);
+        }
+        Path file = followLinks(name);
+        if (isDescriptor(file)) {
+            return openDescriptor(file);
         } else if (Files.isDirectory(file)) {
             throw new CannotRunException(Text.format("files.is-folder", file));
         } else if (!Files.isDirectory(file.toAbsolutePath().getParent())) {
@@ -38,6 +44,40 @@ public sealed interface ExportTarget extends Closeable {
         return Files.isRegularFile(file)
                 ? AtomicFile.create(file.toRealPath())
                 : new Pipe(new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8), true);
+    }
+
+    /** Stops at a descriptor, because the file to which that leads must not be replaced. */
+    private static Path followLinks(Path name) throws IOException {
+        Path file = name;
+        for (int linksLeft = 40; Files.isSymbolicLink(file) && !isDescriptor(file); linksLeft--) {
+            // a cycle ends with the error of the operating system
+            file = linksLeft > 0 ? file.resolveSibling(Files.readSymbolicLink(file)) : file.toRealPath();
+        }
+        return file;
+    }
+
+    private static boolean isDescriptor(Path file) throws IOException {
+        Path folder = file.toAbsolutePath().getParent();
+        return folder != null
+                && Files.isDirectory(folder)
+                && folder.toRealPath().toString().matches("/dev/fd|/proc/.+/fd");
+    }
+
+    /** Keeps what the descriptor's file has. Linux shows in the permissions of the link whether it is open for writing. */
+    private static ExportTarget openDescriptor(Path descriptor) throws IOException {
+        if (!Files.exists(descriptor)
+                || !Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS)
+                        .contains(PosixFilePermission.OWNER_WRITE)) {
+            throw new IOException(Text.format("export.descriptor-not-open"));
+        } else if (Files.isSameFile(descriptor, Path.of("/dev/fd/1"))) {
+            return new Pipe(System.out, false);
+        } else if (Files.isSameFile(descriptor, Path.of("/dev/fd/2"))) {
+            return new Pipe(System.err, false);
+        }
+        return new Pipe(
+                new PrintStream(
+                        Files.newOutputStream(descriptor, StandardOpenOption.APPEND), false, StandardCharsets.UTF_8),
+                true);
     }
 
     /** Adds whole lines. */
