@@ -34,6 +34,9 @@ class MemberMistakesTest {
         cluster.awaitLine("ready: ");
         outputOf("kv put k acknowledged --impl reference --data", data);
         outputOf("group add --data", data);
+        List<Address> two = new LocalMembers(folder).servers("kv");
+        outputOf("group remove " + two.get(1) + " --servers " + two.get(0)); // this command does not know the folder
+        outputOf("group add --data", data);
         outputOf("group add --data", data);
         cluster.terminate();
         FileAccess.deleteFolder(folder.resolve("kv-1"));

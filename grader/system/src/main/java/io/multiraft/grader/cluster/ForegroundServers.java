@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
@@ -267,6 +268,17 @@ public final class ForegroundServers {
         return find(address)
                 .map(RunningServer::server)
                 .filter(server -> !server.stopped().isDone());
+    }
+
+    /** Passes on the status of each server that replies promptly and has been admitted to its group. */
+    void forEachStatus(BiConsumer<Address, StatusReply> action) {
+        servers.forEach(each -> each.server()
+                .status()
+                .orTimeout(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((status, failure) -> Optional.ofNullable(status))
+                .join()
+                .filter(status -> !status.getCluster().isEmpty())
+                .ifPresent(status -> action.accept(each.definition().address(), status)));
     }
 
     private Optional<RunningServer> find(Address address) {

@@ -154,6 +154,16 @@ public final class GroupAdmin implements AutoCloseable {
         }
     }
 
+    /** The servers that have been removed from the group; none while a change is not committed. */
+    public List<Address> formerMembers() {
+        Leader leader = repeat(any -> DONE);
+        return leader.view().getGroup().getAddressesList().stream()
+                .map(Address::new)
+                .filter(server ->
+                        !leader.isChanging() && !leader.members().all().contains(server))
+                .toList();
+    }
+
     /** Fails unless {@code server} is a voter or a learner. */
     public void requireMember(Address server) {
         Members members = members();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigLayers;
@@ -236,7 +237,14 @@ public record LocalCluster(
         }
         Set<Path> seen = new HashSet<>();
         all.forEach(group -> seen.addAll(group.directories()));
-        foreground.repeatWhileRunning(() -> startAddedServers(code, foreground, routes, seen));
+        RemovalRecorder removals = new RemovalRecorder(new LocalMembers(folder));
+        RateLimiter oncePerSecond = RateLimiter.create(1);
+        foreground.repeatWhileRunning(() -> {
+            startAddedServers(code, foreground, routes, seen);
+            if (oncePerSecond.tryAcquire()) {
+                foreground.forEachStatus(removals::observe);
+            }
+        });
     }
 
     private ClusterFile newFile() {

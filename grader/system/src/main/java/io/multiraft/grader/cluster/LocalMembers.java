@@ -148,6 +148,7 @@ public record LocalMembers(Path folder) {
             update(file -> file.withChanges(
                     file.added(),
                     Stream.concat(file.removed().stream(), Stream.of(server.text()))
+                            .distinct()
                             .toList(),
                     file.successors()));
         }
@@ -155,14 +156,16 @@ public record LocalMembers(Path folder) {
 
     /** Other commands may change the file at the same time, and the cluster reads it at any time. */
     private ClusterFile update(UnaryOperator<ClusterFile> change) {
-        return FileAccess.unchecked(() -> {
-            try (FileChannel lock = FileChannel.open(
-                    folder.resolve("cluster.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                lock.lock();
-                ClusterFile changed = change.apply(read());
-                Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), changed);
-                return changed;
-            }
-        });
+        synchronized (LocalMembers.class) { // the lock of a file only makes other processes wait
+            return FileAccess.unchecked(() -> {
+                try (FileChannel lock = FileChannel.open(
+                        folder.resolve("cluster.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                    lock.lock();
+                    ClusterFile changed = change.apply(read());
+                    Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), changed);
+                    return changed;
+                }
+            });
+        }
     }
 }

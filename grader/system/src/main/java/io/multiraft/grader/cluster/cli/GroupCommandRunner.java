@@ -95,6 +95,8 @@ final class GroupCommandRunner extends CommandOutput {
     private int changeMembers(Optional<Address> member, Consumer<GroupAdmin> change) {
         return run(member, admin -> {
             admin.requireChangeableMembers();
+            // a command that was interrupted, or that did not know the folder, has not recorded its removal
+            local().ifPresent(members -> admin.formerMembers().forEach(members::remove));
             change.accept(admin);
             printLine(
                     Text.format("group.voters", Addresses.format(admin.members().voters())));
