@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
-import io.multiraft.config.ConfigClient;
+import com.google.common.collect.Comparators;
 import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.RetryingConfigClient;
@@ -12,8 +12,9 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.txn.TxnFactory;
 import io.multiraft.txn.layer.NoTransactions;
 import io.multiraft.txn.layer.TxnLayer;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.function.Supplier;
 
 /**
  * Finds the code of the labs' clients, of which this library contains none. A {@link ServiceLoader} provider comes
@@ -22,22 +23,35 @@ import java.util.function.Supplier;
 final class ClientFactories {
     private static final String REFERENCE = "io.multiraft.solutions.";
 
+    private static final int CALLS_PER_LANE = 64;
+    private static final int MAX_SESSIONS = 4_096;
+
+    /** A client gives up this much before the timeout, at most, so that its reason reaches the program in time. */
+    private static final Duration MAX_MARGIN = Duration.ofMillis(250);
+
     private ClientFactories() {}
 
-    static KeyValueStore open(ServerProbe.Group group, int sessions, KvClientOptions options) {
+    static SessionPool open(ServerProbe.Group group, Duration timeout) {
+        KvClientOptions options =
+                KvClientOptions.DEFAULT.withDeadline(timeout.minus(Comparators.min(timeout.dividedBy(20), MAX_MARGIN)));
+        SessionPool.Limits limits = new SessionPool.Limits(1, CALLS_PER_LANE, MAX_SESSIONS, timeout, Duration.ZERO);
         if (group.kind().equals(KvLayers.KIND)) {
             KvClientFactory factory = find(KvClientFactory.class, REFERENCE + "lab2.ClientFactory");
-            return KeyValueStore.open(() -> factory.create(group.members(), options), sessions, options.deadline());
+            return new SessionPool(
+                    () -> new SessionPool.Session(factory.create(group.members(), options), Optional.empty()),
+                    limits,
+                    new ClusterWatch(Optional.of(group), Optional.empty()));
         } else if (group.kind().equals(ConfigLayers.KIND)) {
             ShardClientFactory factory = find(ShardClientFactory.class, REFERENCE + "lab4.RoutingClientFactory");
             TxnLayer layer = new TxnLayer(transactionsOf(factory), factory);
-            Supplier<ConfigClient> configClients = () -> RetryingConfigClient.learningServers(
-                    group.members(), ConfigClientOptions.DEFAULT.withDeadline(options.deadline()));
-            return KeyValueStore.open(
-                    () -> factory.create(configClients.get(), options),
-                    () -> layer.client(configClients.get(), options),
-                    sessions,
-                    options.deadline());
+            SharedConfig config = new SharedConfig(RetryingConfigClient.learningServers(
+                    group.members(), ConfigClientOptions.DEFAULT.withDeadline(options.deadline())));
+            return new SessionPool(
+                    () -> new SessionPool.Session(
+                            factory.create(config.newClient(), options),
+                            Optional.of(layer.client(config.newClient(), options))),
+                    limits,
+                    new ClusterWatch(Optional.of(group), Optional.of(config)));
         }
         throw new CommandFailedException(group.members() + " are " + group.kind()
                 + " servers: name the config servers of a sharded cluster, or the servers of a single group of lab 2");

@@ -4,7 +4,6 @@ package io.multiraft.client;
 import com.google.common.base.Preconditions;
 import com.google.protobuf.ByteString;
 import io.multiraft.kv.KvClient;
-import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -12,19 +11,12 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.layer.TxnClient;
-import io.multiraft.txn.rpc.TxnOperation;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * A connection to the key-value store. It runs the client of lab 2 or lab 4, which finds the leader and retries, so
@@ -32,23 +24,25 @@ import java.util.stream.Stream;
  *
  * <p>Any number of threads can share one connection. Commands on the same key are sent one after the other, in the
  * order of the calls; commands on different keys run concurrently. A transaction counts as a command on each of its
- * keys. Strings are stored in UTF-8.
+ * keys. Strings are stored in UTF-8; one that is cut inside a character causes an {@link IllegalArgumentException}.
  *
  * <p>A command without a result throws a {@link StoreException}, or its future fails with one. Callbacks of futures may
- * call any method of this class. Cancelling a future does not withdraw its command.
+ * block, and may call any method of this class. Cancelling a future does not withdraw its command. When earlier calls
+ * have filled the connection's share of the memory, even an asynchronous method waits, at most for the timeout.
  */
 public final class KeyValueStore implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE);
-    private static final int DEFAULT_SESSIONS = 64;
     private static final byte[] NO_VALUE = {};
 
-    /** Keeps the program's callbacks off the event loop, and adds a thread while one of them waits for a future. */
-    private static final Executor CALLBACKS =
-            new ForkJoinPool(Math.max(4, Runtime.getRuntime().availableProcessors()));
+    /** How long the library waits for code of the program: for its clients after the timeout, for callbacks at the end. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
     private final SessionPool sessions;
-    private final Set<CompletableFuture<?>> incompleteFutures = ConcurrentHashMap.newKeySet();
+    private final Callbacks callbacks = new Callbacks(SessionPool.MAX_BYTES);
+
+    /** For the calls that callbacks make. All threads of {@link #callbacks} may be waiting for them. */
+    private final Callbacks nestedCallbacks = new Callbacks(SessionPool.MAX_BYTES);
 
     private KeyValueStore(SessionPool sessions) {
         this.sessions = sessions;
@@ -70,8 +64,7 @@ public final class KeyValueStore implements AutoCloseable {
      */
     public static KeyValueStore connect(String addresses, Duration timeout) {
         requireValid(timeout);
-        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
-        return ClientFactories.open(ServerProbe.ask(addresses, timeout), DEFAULT_SESSIONS, options);
+        return new KeyValueStore(ClientFactories.open(ServerProbe.ask(addresses, timeout), timeout));
     }
 
     /**
@@ -82,23 +75,23 @@ public final class KeyValueStore implements AutoCloseable {
      * @throws CommandFailedException if the code of a client throws at its start
      */
     public static KeyValueStore open(Supplier<KvClient> clients, int sessions, Duration timeout) {
-        return openSessions(clients, Stream.empty(), sessions, timeout);
+        return openSessions(clients, Optional.empty(), sessions, timeout);
     }
 
     /** Like {@link #open(Supplier, int, Duration)}, with transactions. */
     public static KeyValueStore open(
             Supplier<KvClient> clients, Supplier<TxnClient> txnClients, int sessions, Duration timeout) {
-        return openSessions(clients, Stream.generate(txnClients), sessions, timeout);
+        return openSessions(clients, Optional.of(txnClients), sessions, timeout);
     }
 
     private static KeyValueStore openSessions(
-            Supplier<KvClient> clients, Stream<TxnClient> txnClients, int sessions, Duration timeout) {
+            Supplier<KvClient> clients, Optional<Supplier<TxnClient>> txnClients, int sessions, Duration timeout) {
         requireValid(timeout);
         Preconditions.checkArgument(sessions > 0, "the number of sessions must be positive, not %s", sessions);
         return new KeyValueStore(new SessionPool(
-                Stream.generate(clients).limit(sessions).toList(),
-                txnClients.limit(sessions).toList(),
-                timeout));
+                () -> new SessionPool.Session(clients.get(), txnClients.map(Supplier::get)),
+                new SessionPool.Limits(sessions, sessions, sessions, timeout, GRACE_PERIOD),
+                new ClusterWatch(Optional.empty(), Optional.empty())));
     }
 
     private static void requireValid(Duration timeout) {
@@ -108,7 +101,7 @@ public final class KeyValueStore implements AutoCloseable {
                 timeout);
     }
 
-    /** The value of {@code key}; empty if the key does not exist. */
+    /** The value of {@code key}; empty if the key does not exist. Fails if the value is not UTF-8. */
     public Optional<String> get(String key) {
         return textOf(await(command(Operation.GET, utf8(key), NO_VALUE)));
     }
@@ -194,7 +187,7 @@ public final class KeyValueStore implements AutoCloseable {
      * @return {@link TxnResult.Committed} or {@link TxnResult.ConditionFailed}; all other results become exceptions
      */
     public TxnResult transact(Transaction transaction) {
-        return requireExecuted(transaction, sessions.await(sessions.submit(transaction)));
+        return requireExecuted(transaction, sessions.await(sessions.submit(transaction, () -> false)));
     }
 
     /** Like {@link #transact}, without waiting. */
@@ -209,6 +202,16 @@ public final class KeyValueStore implements AutoCloseable {
 
     /** Like {@link #compareAndSet(String, String, String)}, for any bytes. */
     public boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
+        return compareAndSet(key, Optional.of(expected), value);
+    }
+
+    /** Like {@link #compareAndSet(String, String, String)}; if {@code expected} is empty, the key must not exist. */
+    public boolean compareAndSet(String key, Optional<String> expected, String value) {
+        return compareAndSet(utf8(key), expected.map(KeyValueStore::utf8), utf8(value));
+    }
+
+    /** Like {@link #compareAndSet(String, Optional, String)}, for any bytes. */
+    public boolean compareAndSet(byte[] key, Optional<byte[]> expected, byte[] value) {
         return transact(conditionalPut(key, expected, value)) instanceof TxnResult.Committed;
     }
 
@@ -219,12 +222,22 @@ public final class KeyValueStore implements AutoCloseable {
 
     /** Like {@link #compareAndSet(byte[], byte[], byte[])}, without waiting. */
     public CompletableFuture<Boolean> compareAndSetAsync(byte[] key, byte[] expected, byte[] value) {
+        return compareAndSetAsync(key, Optional.of(expected), value);
+    }
+
+    /** Like {@link #compareAndSet(String, Optional, String)}, without waiting. */
+    public CompletableFuture<Boolean> compareAndSetAsync(String key, Optional<String> expected, String value) {
+        return compareAndSetAsync(utf8(key), expected.map(KeyValueStore::utf8), utf8(value));
+    }
+
+    /** Like {@link #compareAndSet(byte[], Optional, byte[])}, without waiting. */
+    public CompletableFuture<Boolean> compareAndSetAsync(byte[] key, Optional<byte[]> expected, byte[] value) {
         return start(conditionalPut(key, expected, value), TxnResult.Committed.class::isInstance);
     }
 
     /** Like {@link #execute(KvCommand)}, for a transaction: returns any {@link TxnResult}. */
     public CompletableFuture<TxnResult> execute(Transaction transaction) {
-        return forProgram(sessions.submit(transaction).result());
+        return forProgram(isHeldBack -> sessions.submit(transaction, isHeldBack), Function.identity());
     }
 
     /**
@@ -232,52 +245,51 @@ public final class KeyValueStore implements AutoCloseable {
      * {@link KvResult.GaveUp}. The future fails only if there is no such report.
      */
     public CompletableFuture<KvResult> execute(KvCommand command) {
-        return forProgram(sessions.submit(command).result());
+        return forProgram(isHeldBack -> sessions.submit(command, isHeldBack), Function.identity());
     }
 
     /**
      * Waits until the commands of earlier calls have ended, and releases the connections. An interrupt ends these commands
-     * at once. Later commands fail. Idempotent.
+     * at once. Callbacks that have not returned a second later are left running. Later commands fail. Idempotent.
      */
     @Override
     public void close() {
         sessions.close();
-        incompleteFutures.forEach(
-                future -> future.exceptionally(failure -> null).join());
+        long deadlineNanos = System.nanoTime() + GRACE_PERIOD.toNanos();
+        nestedCallbacks.finish(deadlineNanos);
+        callbacks.finish(deadlineNanos);
     }
 
     private KvResult await(KvCommand command) {
-        return requireExecuted(command, sessions.await(sessions.submit(command)));
+        return requireExecuted(command, sessions.await(sessions.submit(command, () -> false)));
     }
 
     private <T> CompletableFuture<T> start(KvCommand command, Function<KvResult, T> conversion) {
-        return forProgram(sessions.submit(command)
-                .result()
-                .thenApply(result -> conversion.apply(requireExecuted(command, result))));
+        return forProgram(
+                isHeldBack -> sessions.submit(command, isHeldBack),
+                (KvResult result) -> conversion.apply(requireExecuted(command, result)));
     }
 
     private <T> CompletableFuture<T> start(Transaction transaction, Function<TxnResult, T> conversion) {
-        return forProgram(sessions.submit(transaction)
-                .result()
-                .thenApply(result -> conversion.apply(requireExecuted(transaction, result))));
+        return forProgram(
+                isHeldBack -> sessions.submit(transaction, isHeldBack),
+                (TxnResult result) -> conversion.apply(requireExecuted(transaction, result)));
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private <T> CompletableFuture<T> forProgram(CompletableFuture<T> onEventLoop) {
-        CompletableFuture<T> future = new CompletableFuture<>();
-        incompleteFutures.add(future);
-        CompletableFuture<?> unused = onEventLoop.whenCompleteAsync(
-                (value, failure) -> {
-                    if (failure == null) {
-                        future.complete(value);
-                    } else {
-                        future.completeExceptionally(
-                                failure instanceof CompletionException ? failure.getCause() : failure);
-                    }
-                    incompleteFutures.remove(future);
-                },
-                CALLBACKS);
-        return future;
+    private <R, T> CompletableFuture<T> forProgram(
+            Function<BooleanSupplier, Call<R>> submit, Function<R, T> conversion) {
+        Callbacks receiver = callbacks.runsThisThread() ? nestedCallbacks : callbacks;
+        return receiver.relay(submit.apply(receiver::isFull).result, conversion, KeyValueStore::sizeOf);
+    }
+
+    private static long sizeOf(Object result) {
+        if (result instanceof TxnResult.Committed committed) {
+            return committed.values().stream()
+                    .flatMap(Optional::stream)
+                    .mapToLong(ByteString::size)
+                    .sum();
+        }
+        return result instanceof KvResult.Found found ? found.value().size() : 0;
     }
 
     private static KvResult requireExecuted(KvCommand command, KvResult result) {
@@ -305,17 +317,15 @@ public final class KeyValueStore implements AutoCloseable {
         } else if (result instanceof TxnResult.Aborted aborted) {
             throw new CommandFailedException("the transaction was aborted: " + aborted.reason());
         } else if (result instanceof TxnResult.Unknown unknown) {
-            throw StoreException.afterSending(
-                    SessionPool.isReadOnly(transaction), "no result: " + unknown.reason(), null);
+            throw StoreException.afterSending(transaction.isReadOnly(), "no result: " + unknown.reason(), null);
         }
         return result;
     }
 
-    private static Transaction conditionalPut(byte[] key, byte[] expected, byte[] value) {
-        ByteString name = ByteString.copyFrom(key);
-        return Transaction.EMPTY
-                .with(TxnOperation.Kind.EXPECT, name, Optional.of(ByteString.copyFrom(expected)))
-                .with(TxnOperation.Kind.PUT, name, Optional.of(ByteString.copyFrom(value)));
+    private static Transaction conditionalPut(byte[] key, Optional<byte[]> expected, byte[] value) {
+        return expected.map(bytes -> Transaction.EMPTY.expect(key, bytes))
+                .orElseGet(() -> Transaction.EMPTY.expectMissing(key))
+                .put(key, value);
     }
 
     private static KvCommand command(Operation operation, byte[] key, byte[] value) {
@@ -323,7 +333,7 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return KvCommands.utf8(text).toByteArray();
     }
 
     private static Optional<byte[]> bytesOf(KvResult result) {
@@ -333,7 +343,12 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     private static Optional<String> textOf(KvResult result) {
-        return bytesOf(result).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+        if (!(result instanceof KvResult.Found found)) {
+            return Optional.empty();
+        } else if (!found.value().isValidUtf8()) {
+            throw new CommandFailedException("the value is not UTF-8: pass the key as a byte[] to read its bytes");
+        }
+        return Optional.of(found.value().toStringUtf8());
     }
 
     private static boolean existed(KvResult result) {

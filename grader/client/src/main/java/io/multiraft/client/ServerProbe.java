@@ -2,6 +2,10 @@
 package io.multiraft.client;
 
 import com.google.common.base.Splitter;
+import io.multiraft.host.HostListener;
+import io.multiraft.host.rpc.DescribeRequest;
+import io.multiraft.host.rpc.GroupServiceGrpc;
+import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
@@ -13,21 +17,26 @@ import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 
 /** Finds out to which group some addresses belong. */
 final class ServerProbe implements Node {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final List<Address> servers;
-    private final CompletableFuture<StatusReply> firstReply = new CompletableFuture<>();
+    private final Map<Address, GroupView> views = new HashMap<>();
+    private final CompletableFuture<Group> firstReply = new CompletableFuture<>();
 
-    /** The kind of a group's servers, and its present members. */
-    record Group(String kind, List<Address> members) {}
+    /** The kind of a group's servers, its present members, and how one of them describes it, if its release can. */
+    record Group(String kind, List<Address> members, Optional<GroupView> view) {}
 
     private ServerProbe(List<Address> servers) {
         this.servers = servers;
@@ -40,12 +49,9 @@ final class ServerProbe implements Node {
                 .splitToStream(addresses)
                 .map(ServerProbe::parse)
                 .toList());
-        ClientHost<ServerProbe> host = SessionPool.openHost(List.of(probe));
+        ClientHost<Node> host = SessionPool.openHost(HostListener.SILENT, UnaryOperator.identity(), List.of(probe));
         try (host) {
-            StatusReply reply = probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            List<Address> members =
-                    reply.getMembersList().stream().map(Address::new).toList();
-            return new Group(reply.getKind(), members.isEmpty() ? probe.servers : members);
+            return probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("interrupted while connecting to " + addresses, e);
@@ -69,13 +75,27 @@ final class ServerProbe implements Node {
 
     private void askAll(NodeContext context) {
         for (Address server : servers) {
+            // the replies come in this order
+            context.call(
+                    server,
+                    GroupServiceGrpc.getDescribeMethod(),
+                    DescribeRequest.getDefaultInstance(),
+                    CallOptions.DEFAULT,
+                    view -> views.put(server, view));
             context.call(
                     server,
                     StatusServiceGrpc.getStatusMethod(),
                     StatusRequest.getDefaultInstance(),
                     CallOptions.DEFAULT,
-                    firstReply::complete);
+                    reply -> handleStatus(server, reply));
         }
         context.setTimer("retry", RETRY_INTERVAL, () -> askAll(context));
+    }
+
+    private void handleStatus(Address server, StatusReply reply) {
+        List<Address> members =
+                reply.getMembersList().stream().map(Address::new).toList();
+        firstReply.complete(new Group(
+                reply.getKind(), members.isEmpty() ? servers : members, Optional.ofNullable(views.get(server))));
     }
 }

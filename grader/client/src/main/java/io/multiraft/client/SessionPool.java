@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
-import com.google.protobuf.ByteString;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.multiraft.host.HostConfig;
+import io.multiraft.host.HostListener;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvLimits;
@@ -10,6 +12,8 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
+import io.multiraft.node.NodeContext;
+import io.multiraft.raft.RaftOptions;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnMessages;
 import io.multiraft.txn.TxnResult;
@@ -19,94 +23,90 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Distributes commands over clients of the labs, each of which is a session with one command at a time. Thread-safe. */
 final class SessionPool {
-    /** A client should give up by itself at the timeout, and say why. If it does not, the wait ends this much later. */
-    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+    /** The limit for the calls that have not ended, and that for the results that wait for a thread. */
+    static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
 
     /** The transport drops much longer messages, so no server could refuse them. */
     private static final int MAX_COMMAND_BYTES = 3 << 20;
 
-    /** More would not be replicated before the clients retry, which adds to the load. */
-    private static final int MAX_BYTES_IN_PROGRESS = 2 << 20;
-
-    private final List<KvClient> clients;
-
-    /** One for each of the {@link #clients}; none if the store has no transactions. */
-    private final List<TxnClient> txnClients;
-
+    private final Supplier<Session> newSession;
+    private final Limits limits;
+    private final ClusterWatch cluster;
+    private final boolean hasTransactions;
+    private final CallQueue queue;
     private final ClientHost<Node> host;
-    private final Duration timeout;
+
+    /** Runs neither a program's code nor a client's, so timeouts hold whatever these do. */
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1,
+            new ThreadFactoryBuilder()
+                    .setNameFormat("store timeouts")
+                    .setDaemon(true)
+                    .build());
 
     /** A stack, so that a program uses as few sessions as it can: the servers store each one forever. */
-    private final Deque<Integer> idleSessions = new ArrayDeque<>();
+    private final Deque<Session> idleSessions = new ArrayDeque<>();
 
-    /** A call that is the first of all its keys is in progress or in {@link #ready}. */
-    private final Map<ByteString, Deque<Call<?>>> callsByKey = new HashMap<>();
-
-    private final Deque<Call<?>> ready = new ArrayDeque<>();
-    private long bytesInProgress;
+    private FlowControl flowControl;
+    private int callsInProgress;
     private boolean isClosed;
 
     /** What the code of a client has thrown. This stops all sessions, because they share an event loop. */
     private Optional<Throwable> clientFailure = Optional.empty();
 
-    /** A command or transaction from its submission to its result. */
-    static final class Call<R> {
-        private final Set<ByteString> keys;
-        private final long bytes;
-        private final boolean isReadOnly;
-
-        /** Gets the number of a session, and runs on the event loop. */
-        private final BiConsumer<Integer, Consumer<R>> execution;
-
-        private final long submittedNanos = System.nanoTime();
-        private final CompletableFuture<R> result = new CompletableFuture<>();
-        private int keysWithEarlierCalls;
-        private boolean isSent;
-
-        private Call(Set<ByteString> keys, long bytes, boolean isReadOnly, BiConsumer<Integer, Consumer<R>> execution) {
-            this.keys = keys;
-            this.bytes = bytes;
-            this.isReadOnly = isReadOnly;
-            this.execution = execution;
-        }
-
-        /** Fails only with a {@link StoreException}. Its callbacks must not block. */
-        CompletableFuture<R> result() {
-            return result;
+    /** The clients that execute one call at a time. */
+    record Session(KvClient client, Optional<TxnClient> txnClient) {
+        Stream<Node> nodes() {
+            return Stream.concat(Stream.of(client), txnClient.stream());
         }
     }
 
-    SessionPool(List<KvClient> clients, List<TxnClient> txnClients, Duration timeout) {
-        this.clients = clients;
-        this.txnClients = txnClients;
+    /** {@code grace} is how long after the timeout a client may still give up by itself, and say why. */
+    record Limits(int sessionsAtStart, int callsPerLane, int maxSessions, Duration timeout, Duration grace) {}
+
+    SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster) {
+        this.newSession = newSession;
+        this.limits = limits;
+        this.cluster = cluster;
+        this.queue = new CallQueue(limits.callsPerLane(), limits.timeout().toNanos());
+        Stream.generate(newSession).limit(limits.sessionsAtStart()).forEach(idleSessions::add);
+        this.hasTransactions = idleSessions.element().txnClient().isPresent();
+        HostListener listener = new HostListener() {
+            @Override
+            public void streamClosed(Address node, Address peer) {
+                flowControl.streamClosed(peer);
+            }
+        };
         this.host = openHost(
-                Stream.<Node>concat(clients.stream(), txnClients.stream()).toList());
-        this.timeout = timeout;
-        IntStream.range(0, clients.size()).forEach(idleSessions::add);
+                listener,
+                network -> flowControl = new FlowControl(network, cluster),
+                Stream.concat(Stream.of(cluster), idleSessions.stream().flatMap(Session::nodes))
+                        .toList());
+        long interval = ClusterWatch.INTERVAL.toNanos();
+        timer.setRemoveOnCancelPolicy(true);
+        Future<?> unused = timer.scheduleWithFixedDelay(this::followCluster, interval, interval, TimeUnit.NANOSECONDS);
     }
 
-    static <C extends Node> ClientHost<C> openHost(List<C> nodes) {
+    static ClientHost<Node> openHost(HostListener listener, UnaryOperator<NodeContext> network, List<Node> nodes) {
+        Address name = new Address("client-" + ProcessHandle.current().pid());
         try {
-            return ClientHost.open(
-                    new Address("client-" + ProcessHandle.current().pid()), nodes);
+            return ClientHost.open(HostConfig.client(name).withListener(listener), network, nodes);
         } catch (IOException | CompletionException e) {
             throw new CommandFailedException("the client cannot start: " + thrownByClient(e), thrownByClient(e));
         }
@@ -118,36 +118,45 @@ final class SessionPool {
         return Objects.requireNonNullElse(ofHost.getCause(), ofHost);
     }
 
-    Call<KvResult> submit(KvCommand command) {
+    Call<KvResult> submit(KvCommand command, BooleanSupplier isHeldBack) {
         Call<KvResult> call = new Call<>(
-                Set.of(command.getKey()),
+                List.of(command.getKey()),
                 command.getSerializedSize(),
+                /* isTransaction= */ false,
                 command.getOperation() == Operation.GET,
-                (session, onResult) -> clients.get(session).execute(command, onResult));
-        KvLimits limits = KvLimits.DEFAULT;
-        int limit = command.getKey().size() > limits.maxKeyBytes() ? limits.maxKeyBytes() : limits.maxValueBytes();
+                (session, onResult) -> session.client()
+                        .execute(
+                                command,
+                                result -> onResult.accept(exceedsLogEntry(result) ? tooLarge(command) : result)));
         return admit(
-                call, call.bytes > MAX_COMMAND_BYTES ? Optional.of(new KvResult.TooLarge(limit)) : Optional.empty());
+                call, isHeldBack, call.bytes > MAX_COMMAND_BYTES ? Optional.of(tooLarge(command)) : Optional.empty());
     }
 
-    Call<TxnResult> submit(Transaction transaction) {
+    /** Raft refuses such a command before the store sees it, and names a limit that the store would not accept. */
+    private static boolean exceedsLogEntry(KvResult result) {
+        return result instanceof KvResult.TooLarge refused
+                && refused.limitBytes() >= RaftOptions.DEFAULT.maxCommandBytes();
+    }
+
+    private static KvResult tooLarge(KvCommand command) {
+        KvLimits sizes = KvLimits.DEFAULT;
+        return new KvResult.TooLarge(
+                command.getKey().size() > sizes.maxKeyBytes() ? sizes.maxKeyBytes() : sizes.maxValueBytes());
+    }
+
+    Call<TxnResult> submit(Transaction transaction, BooleanSupplier isHeldBack) {
         List<TxnOperation> operations = transaction.operations();
         Call<TxnResult> call = new Call<>(
-                operations.stream().map(TxnOperation::getKey).collect(Collectors.toSet()),
+                operations.stream().map(TxnOperation::getKey).distinct().toList(),
                 TxnMessages.bytesOf(operations),
-                isReadOnly(transaction),
-                (session, onResult) -> txnClients.get(session).execute(transaction, onResult));
-        return admit(call, resultWithoutServers(transaction));
-    }
-
-    static boolean isReadOnly(Transaction transaction) {
-        return transaction.operations().stream()
-                .map(TxnOperation::getKind)
-                .allMatch(kind -> kind == TxnOperation.Kind.GET || kind == TxnOperation.Kind.EXPECT);
+                /* isTransaction= */ true,
+                transaction.isReadOnly(),
+                (session, onResult) -> session.txnClient().orElseThrow().execute(transaction, onResult));
+        return admit(call, isHeldBack, resultWithoutServers(transaction));
     }
 
     private Optional<TxnResult> resultWithoutServers(Transaction transaction) {
-        if (txnClients.isEmpty()) {
+        if (!hasTransactions) {
             return Optional.of(new TxnResult.Unsupported("this connection has no transactions"));
         }
         return transaction.operations().isEmpty()
@@ -155,98 +164,113 @@ final class SessionPool {
                 : transaction.checkLimits(KvLimits.DEFAULT);
     }
 
-    private synchronized <R> Call<R> admit(Call<R> call, Optional<R> immediateResult) {
+    private synchronized <R> Call<R> admit(Call<R> call, BooleanSupplier isHeldBack, Optional<R> immediateResult) {
+        call.isHeldBack = isHeldBack;
+        if (!isClosed) {
+            immediateResult.ifPresentOrElse(call.result::complete, () -> awaitRoom(call));
+        }
         if (isClosed) {
             abandon(call, "the connection is closed", null);
-        } else if (immediateResult.isPresent()) {
-            call.result.complete(immediateResult.get());
-        } else {
-            setDeadline(call);
-            enqueue(call);
+        }
+        abandonIfBroken(call);
+        if (!call.result.isDone()) {
+            Future<?> expiry = timer.schedule(
+                    () -> expire(call), nanosLeft(call) + limits.grace().toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture<?> unused = call.result.whenComplete((result, failure) -> expiry.cancel(false));
+            queue.add(call);
             sendReadyCalls();
         }
         return call;
     }
 
-    /** All queues have the order of submission, so no two calls wait for each other. */
-    private void enqueue(Call<?> call) {
-        for (ByteString key : call.keys) {
-            Deque<Call<?>> calls = callsByKey.computeIfAbsent(key, ignored -> new ArrayDeque<>(1));
-            if (!calls.isEmpty()) {
-                call.keysWithEarlierCalls++;
+    private long nanosLeft(Call<?> call) {
+        return limits.timeout().toNanos() - (System.nanoTime() - call.submittedNanos);
+    }
+
+    /** Slows down a program that calls faster than the cluster executes, or than its callbacks return. */
+    private void awaitRoom(Call<?> call) {
+        try {
+            while (!isClosed && !queue.hasRoomFor(call, MAX_BYTES)) {
+                if (nanosLeft(call) <= 0) {
+                    abandon(
+                            call,
+                            "earlier calls or their results have filled the connection's memory until the timeout",
+                            null);
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, nanosLeft(call));
             }
-            calls.add(call);
-        }
-        if (call.keysWithEarlierCalls == 0) {
-            ready.add(call);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            abandon(call, "interrupted", null);
         }
     }
 
-    private void dequeue(Call<?> call) {
-        for (ByteString key : call.keys) {
-            Deque<Call<?>> calls = callsByKey.get(key);
-            calls.remove();
-            if (calls.isEmpty()) {
-                callsByKey.remove(key);
-            } else if (--calls.element().keysWithEarlierCalls == 0) {
-                ready.add(calls.element());
-            }
+    private synchronized void followCluster() {
+        if (cluster.problem().isPresent()) {
+            queue.calls().forEach(this::abandonIfBroken);
         }
-    }
-
-    private void setDeadline(Call<?> call) {
-        CompletableFuture<?> unused = call.result
-                .handle((result, failure) -> false)
-                .completeOnTimeout(true, timeout.plus(GRACE_PERIOD).toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(isOverdue -> {
-                    if (isOverdue) {
-                        expire(call);
-                    }
-                });
+        queue.update(cluster.availability());
+        sendReadyCalls();
+        notifyAll();
     }
 
     private void sendReadyCalls() {
-        while (!ready.isEmpty() && !idleSessions.isEmpty() && bytesInProgress < MAX_BYTES_IN_PROGRESS) {
-            Call<?> call = ready.remove();
-            clientFailure.ifPresent(cause -> abandonAfterFailure(call, cause));
-            if (System.nanoTime() - call.submittedNanos >= timeout.toNanos()) {
-                expire(call);
+        while (callsInProgress < limits.maxSessions()) {
+            Optional<Call<?>> next = queue.next(
+                    System.nanoTime(),
+                    late -> abandon(late, "earlier calls have left too little of the timeout", null));
+            if (next.isEmpty()) {
+                return;
             }
-            if (call.result.isDone()) {
-                dequeue(call);
-            } else {
-                send(call, idleSessions.pop());
-            }
+            send(next.get());
         }
     }
 
-    private <R> void send(Call<R> call, int session) {
-        call.isSent = true;
-        bytesInProgress += call.bytes;
-        CompletableFuture<?> unused = host.<R>call(
-                        session, (client, onResult) -> call.execution.accept(session, onResult))
-                .whenComplete((result, failure) -> finish(call, session, result, failure));
+    private <R> void send(Call<R> call) {
+        callsInProgress++;
+        Optional<Session> idle = Optional.ofNullable(idleSessions.poll());
+        CompletableFuture<?> unused = host.<Runnable>call(0, (first, afterBatch) -> {
+                    Session session = idle.orElseGet(this::startSession);
+                    call.execution.accept(session, result -> afterBatch.accept(() -> finish(call, session, result)));
+                })
+                .thenAccept(Runnable::run)
+                .exceptionally(failure -> {
+                    fail(thrownByClient(failure));
+                    return null;
+                });
     }
 
-    private synchronized <R> void finish(Call<R> call, int session, R result, Throwable failure) {
-        if (failure == null) {
-            call.result.complete(result);
-        } else {
-            clientFailure = Optional.of(thrownByClient(failure));
-            abandonAfterFailure(call, clientFailure.get());
-        }
+    private Session startSession() {
+        Session session = newSession.get();
+        session.nodes().forEach(host::start);
+        return session;
+    }
+
+    private synchronized <R> void finish(Call<R> call, Session session, R result) {
+        call.result.complete(result);
         idleSessions.push(session);
-        bytesInProgress -= call.bytes;
-        dequeue(call);
+        callsInProgress--;
+        queue.remove(call, System.nanoTime());
         sendReadyCalls();
+        notifyAll();
+    }
+
+    private synchronized void fail(Throwable cause) {
+        clientFailure = clientFailure.or(() -> Optional.of(cause));
+        for (Call<?> call : queue.calls()) {
+            abandonIfBroken(call);
+            queue.remove(call, System.nanoTime());
+        }
     }
 
     private void expire(Call<?> call) {
-        abandon(call, "no result within " + timeout.toMillis() + " ms", null);
+        abandon(call, "no result within " + limits.timeout().toMillis() + " ms", null);
     }
 
-    private void abandonAfterFailure(Call<?> call, Throwable cause) {
-        abandon(call, "the client has failed: " + cause, cause);
+    private void abandonIfBroken(Call<?> call) {
+        clientFailure.ifPresent(cause -> abandon(call, "the client has failed: " + cause, cause));
+        cluster.problem().ifPresent(reason -> abandon(call, reason, null));
     }
 
     /** Ends a call, unless it has ended. One that has not been sent never will be. */
@@ -255,6 +279,9 @@ final class SessionPool {
                 call.isSent
                         ? StoreException.afterSending(call.isReadOnly, reason, cause)
                         : new CommandFailedException(reason + "; the command was not sent", cause));
+        if (!call.isSent) {
+            queue.remove(call, System.nanoTime());
+        }
     }
 
     /** The result of {@code call}, or its {@link StoreException} with the stack of this thread. */
@@ -280,11 +307,15 @@ final class SessionPool {
 
     void close() {
         refuseFurtherCalls().forEach(this::awaitEnd);
+        synchronized (this) { // results are passed on under this lock, so the last one has reached its future
+            timer.shutdownNow();
+        }
         host.close();
     }
 
     private synchronized List<Call<?>> refuseFurtherCalls() {
         isClosed = true;
-        return callsByKey.values().stream().flatMap(Deque::stream).toList();
+        notifyAll();
+        return queue.calls();
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
@@ -40,11 +41,14 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeyValueStoreTest {
@@ -118,12 +122,80 @@ class KeyValueStoreTest {
     @Test
     void callbacksMayBlockOnTheClient() {
         try (KeyValueStore store = open(LONG, command -> Optional.of(DONE))) {
-            List<CompletableFuture<Boolean>> nested = IntStream.range(0, 40)
+            List<CompletableFuture<Boolean>> nested = IntStream.range(0, 2 * Callbacks.MAX_THREADS)
                     .mapToObj(i -> store.putAsync("k" + i, "")
-                            .thenApply(done ->
-                                    store.delete("k") && store.deleteAsync("k").join()))
+                            .thenApply(done -> store.delete("k")
+                                    && store.deleteAsync("k")
+                                            .thenApply(existed -> existed)
+                                            .join()))
                     .toList();
             assertThat(nested).allMatch(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void blockedCallbacksTakeALimitedNumberOfThreadsAndStopNeitherResultsNorClose() throws Exception {
+        AtomicBoolean isReleased = new AtomicBoolean();
+        Semaphore entered = new Semaphore(0);
+        CountDownLatch end = new CountDownLatch(1);
+        KeyValueStore store = open(LONG, command -> Optional.of(DONE).filter(done -> isReleased.get()));
+        List<CompletableFuture<Void>> writes = IntStream.range(0, Callbacks.MAX_THREADS + 20)
+                .mapToObj(i -> store.putAsync("k" + i, ""))
+                .toList();
+        List<CompletableFuture<Void>> callbacks = writes.stream()
+                .map(write -> write.thenRun(() -> {
+                    entered.release();
+                    Uninterruptibles.awaitUninterruptibly(end);
+                }))
+                .toList();
+        isReleased.set(true);
+        entered.acquire(Callbacks.MAX_THREADS);
+
+        assertThat(store.deleteAsync("k").get()).isTrue();
+        assertThatThrownBy(store.putAsync(new byte[1], new byte[5 << 20])::join)
+                .hasCauseInstanceOf(CommandFailedException.class);
+        try (KeyValueStore other = open(LONG, command -> Optional.of(DONE))) {
+            assertThat(other.deleteAsync("k").thenApply(String::valueOf).join()).isEqualTo("true");
+        }
+        store.close();
+        assertThat(writes).allMatch(CompletableFuture::isDone);
+        assertThat(entered.availablePermits()).isZero();
+        end.countDown();
+        callbacks.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void aCallWaitsWhenEarlierOnesHaveFilledTheMemory() {
+        KeyValueStore store = open(LONG, command -> Optional.empty());
+        KvCommand large = KvCommands.command(Operation.PUT, "k", "x".repeat(1 << 20));
+        Thread.currentThread().interrupt(); // ends the first wait
+        List<CompletableFuture<KvResult>> calls =
+                Stream.generate(() -> store.execute(large)).limit(200).toList();
+        assertThatThrownBy(calls.get(199)::join).hasMessageContaining("interrupted; the command was not sent");
+        assertThat(calls.get(1)).isNotDone();
+        store.close();
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void textIsNeverChangedOnItsWayToBytesOrBack() {
+        ByteString binary = ByteString.fromHex("ff");
+        try (KeyValueStore store = open(LONG, command -> Optional.of(new KvResult.Found(binary)))) {
+            List<Consumer<String>> uses = List.of(
+                    store::delete,
+                    text -> store.append("k", text),
+                    text -> store.compareAndSet("k", Optional.of(text), ""),
+                    Transaction.EMPTY::get,
+                    text -> Transaction.EMPTY.put("k", text),
+                    text -> KvCommands.command(Operation.PUT, text, ""));
+            for (String cut : List.of("a\uD83D", "\uDE00a", "\uDE00\uD83D")) {
+                uses.forEach(
+                        use -> assertThatThrownBy(() -> use.accept(cut)).isInstanceOf(IllegalArgumentException.class));
+            }
+            assertThat(received).isEmpty();
+            assertThatThrownBy(store.getAsync("😀?\uFFFD")::join).hasMessageContaining("not UTF-8");
+            assertThatThrownBy(new TxnResult.Committed(List.of(Optional.of(binary)))::texts)
+                    .hasMessageContaining("bytes()");
         }
     }
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.multiraft.host.transport.TransportLimits;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -43,5 +46,18 @@ class ManualTest {
                 .orElseThrow()
                 .group(1);
         assertThat(HOME.resolve("docs/examples/client/pom.xml")).content().contains("<labs.version>" + version + "<");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/other-languages.md", "docs/zh/other-languages.md"})
+    void theLimitsAreThoseOfTheServers(String page) {
+        TransportLimits transport = TransportLimits.DEFAULT;
+        assertThat(HOME.resolve(page))
+                .content(StandardCharsets.UTF_8)
+                .contains(
+                        "RESOURCE_EXHAUSTED",
+                        (KvLimits.DEFAULT.maxKeyBytes() >> 10) + " KiB",
+                        (KvLimits.DEFAULT.maxValueBytes() >> 10) + " KiB",
+                        ((transport.maxMessageBytes() + transport.maxFrameBytes()) >> 20) + " MiB");
     }
 }

@@ -85,8 +85,12 @@ public final class ReferenceGroup implements AutoCloseable {
     }
 
     static ServerDefinition shard(GroupPosition position, List<Address> configServers) {
+        return shard(1, position, configServers);
+    }
+
+    static ServerDefinition shard(long gid, GroupPosition position, List<Address> configServers) {
         return ProcessLayers.shardServer(CODE)
-                .define(1, position, configServers, ShardOptions.DEFAULT.withService(OPTIONS));
+                .define(gid, position, configServers, ShardOptions.DEFAULT.withService(OPTIONS));
     }
 
     /** Starts all servers of the groups at once, and waits until their nodes run. */

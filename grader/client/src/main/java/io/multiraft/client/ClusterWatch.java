@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.client;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.multiraft.host.rpc.DescribeRequest;
+import io.multiraft.host.rpc.GroupServiceGrpc;
+import io.multiraft.host.rpc.GroupView;
+import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.node.Address;
+import io.multiraft.node.CallOptions;
+import io.multiraft.node.Node;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a connection learns about its cluster from replies. Runs on the event loop; any thread may read the results. */
+final class ClusterWatch implements Node {
+    static final Duration INTERVAL = Duration.ofMillis(100);
+
+    /** A group is silent after this time without a result, and a refusal is forgotten after this time. */
+    private static final long PATIENCE_MICROS = 500_000;
+
+    /** Each bucket or key that is known to wait frees a place for a further session, so their number is limited. */
+    private static final int MAX_REFUSALS = 1_024;
+
+    private final Optional<ServerProbe.Group> group;
+    private final Optional<SharedConfig> config;
+
+    /** The ids of the cluster and of the directories of {@link #group}, which survive replacements and restores. */
+    private final Set<String> ids = new HashSet<>();
+
+    private final Map<Address, Boolean> isOwnByServer = new HashMap<>();
+    private final Map<Long, Long> unservedSinceMicros = new HashMap<>();
+    private final Map<Integer, Long> movingAtMicros = new HashMap<>();
+    private final Map<ByteString, Long> lockedAtMicros = new HashMap<>();
+    private NodeContext context;
+    private volatile Availability availability = Availability.UNKNOWN;
+    private volatile Optional<String> problem = Optional.empty();
+
+    /** {@code group} is empty if the program creates the clients, so that the library does not know their cluster. */
+    ClusterWatch(Optional<ServerProbe.Group> group, Optional<SharedConfig> config) {
+        this.group = group;
+        this.config = config;
+        group.flatMap(ServerProbe.Group::view).ifPresent(this::isOwn);
+    }
+
+    Availability availability() {
+        return availability;
+    }
+
+    /** Why no command can be sent safely; empty if there is no such reason. */
+    Optional<String> problem() {
+        return problem;
+    }
+
+    /** Whether a server must describe itself before it gets commands. Those of the first releases cannot. */
+    boolean checksServers() {
+        return group.flatMap(ServerProbe.Group::view).isPresent();
+    }
+
+    @Override
+    public void start(NodeContext nodeContext, Services services) {
+        context = nodeContext;
+        config.ifPresent(shared -> shared.start(context, services));
+        // the host follows the members of a group from the first call on
+        group.ifPresent(found -> found.members()
+                .forEach(member -> context.call(
+                        member,
+                        GroupServiceGrpc.getDescribeMethod(),
+                        DescribeRequest.getDefaultInstance(),
+                        CallOptions.DEFAULT,
+                        view -> {})));
+        publish();
+    }
+
+    private void publish() {
+        long cutoff = context.nowMicros() - PATIENCE_MICROS;
+        movingAtMicros.values().removeIf(micros -> micros < cutoff);
+        lockedAtMicros.values().removeIf(micros -> micros < cutoff);
+        config.flatMap(SharedConfig::latest)
+                .ifPresent(latest -> availability = new Availability(
+                        latest.buckets(),
+                        Set.copyOf(Maps.filterValues(unservedSinceMicros, micros -> micros < cutoff)
+                                .keySet()),
+                        Set.copyOf(movingAtMicros.keySet()),
+                        Set.copyOf(lockedAtMicros.keySet())));
+        problem = isOwnByServer.keySet().stream()
+                .findAny()
+                .filter(server -> !isOwnByServer.containsValue(true))
+                .map(server -> "another cluster answers at " + server + ", and no server of this connection's cluster"
+                        + " does: start it with its own data, or connect again to use the other one");
+        context.setTimer("publish", INTERVAL, this::publish);
+    }
+
+    /** Takes note of how {@code server} describes itself, and returns whether it may get commands. */
+    boolean admit(Address server, GroupView view) {
+        if (checksServers() && view.hasGroup()) {
+            isOwnByServer.put(server, isOwn(view));
+        }
+        return isOwnByServer.getOrDefault(server, !checksServers());
+    }
+
+    /** A shard server belongs to the cluster of its config servers. */
+    private boolean isOwn(GroupView view) {
+        String kind = group.orElseThrow().kind();
+        KnownGroup known = view.getName().equals(kind)
+                ? view.getGroup()
+                : view.getOtherGroupsOrDefault(kind, KnownGroup.getDefaultInstance());
+        if (known.getCluster().isEmpty()) {
+            return config.isPresent() && view.getOwnsBuckets();
+        }
+        boolean isOwn = ids.isEmpty()
+                || ids.contains(known.getCluster())
+                || !Collections.disjoint(ids, known.getDirectoriesList());
+        if (isOwn) {
+            ids.add(known.getCluster());
+            ids.addAll(known.getDirectoriesList());
+        }
+        return isOwn;
+    }
+
+    void forget(Address server) {
+        isOwnByServer.remove(server);
+    }
+
+    void noteRequest(ByteString key) {
+        unservedSinceMicros.putIfAbsent(availability.owners().get(availability.bucketOf(key)), context.nowMicros());
+    }
+
+    void noteReply(ByteString key, ErrorCode error) {
+        int bucket = availability.bucketOf(key);
+        switch (error) {
+            case WRONG_GROUP -> noteRefusal(movingAtMicros, bucket);
+            case TIMEOUT -> noteRefusal(lockedAtMicros, key); // the reply to a command on a locked key
+            case NOT_LEADER -> {}
+            default -> unservedSinceMicros.remove(availability.owners().get(bucket));
+        }
+    }
+
+    private <K> void noteRefusal(Map<K, Long> refusedAtMicros, K refused) {
+        if (refusedAtMicros.size() < MAX_REFUSALS || refusedAtMicros.containsKey(refused)) {
+            refusedAtMicros.put(refused, context.nowMicros());
+        }
+    }
+}

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.client.KeyValueStore;
+import io.multiraft.client.UnknownOutcomeException;
+import io.multiraft.config.Config;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.storage.Keys;
+import io.multiraft.txn.Transaction;
+import io.multiraft.txn.TxnResult;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The client library against a real cluster, in which group 1 has the buckets 0 to 4, and group 2 the others. */
+@Tag("ci")
+class LibraryTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    @TempDir
+    Path folder;
+
+    private ReferenceGroup config;
+    private ReferenceGroup one;
+    private ReferenceGroup two;
+    private KeyValueStore store;
+    private int lastKey;
+
+    @BeforeEach
+    void startCluster() throws Exception {
+        Path data = folder.resolve("data");
+        config = new ReferenceGroup(data, 1, ReferenceGroup::config);
+        ReferenceGroup.start(List.of(config));
+        one = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(1, position, config.addresses));
+        two = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(2, position, config.addresses));
+        ReferenceGroup.start(List.of(one, two));
+        change(ConfigCommands.join(Map.of(1L, one.addresses, 2L, two.addresses)));
+        store = connect(LONG);
+    }
+
+    @AfterEach
+    void stopCluster() {
+        store.close();
+        List.of(one, two, config).forEach(ReferenceGroup::close);
+    }
+
+    private KeyValueStore connect(Duration timeout) {
+        return KeyValueStore.connect(config.addresses.get(0).text(), timeout);
+    }
+
+    private void change(ConfigCommand command) {
+        try (BlockingConfigClient admin = BlockingConfigClient.open(config.addresses, LONG)) {
+            assertThat(admin.execute(command)).isInstanceOf(ConfigResult.Changed.class);
+        }
+    }
+
+    private String newKeyIn(int bucket) {
+        return Stream.generate(() -> "k" + ++lastKey)
+                .filter(key -> Key2BucketID.of(Keys.ofText(key), Config.DEFAULT_BUCKETS) == bucket)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void restartAfter(Consumer<Path> changeOfData) throws Exception {
+        List.of(one, two, config).forEach(ReferenceGroup::close);
+        changeOfData.accept(folder.resolve("data"));
+        ReferenceGroup.start(List.of(config, one, two));
+    }
+
+    @Test
+    void aConnectionRefusesAnotherClusterAndFollowsTheRestoreOfItsOwn() throws Exception {
+        String key = newKeyIn(0);
+        store.put(key, "saved");
+        Map<String, byte[]> backup = new HashMap<>();
+        restartAfter(data -> backup.putAll(FileAccess.readAll(data)));
+        change(ConfigCommands.move(0, 2));
+        ReferenceGroup.await(
+                () -> ShardedStatusQuery.queryGroup(1, one.addresses).configVersion(), version -> version == 2);
+        assertThat(store.compareAndSet(key, store.get(key), "lost")).isTrue();
+
+        restartAfter(FileAccess::deleteFolder);
+        assertThatThrownBy(() -> store.get(key)).hasMessageContaining("another cluster answers");
+
+        restartAfter(data -> {
+            FileAccess.deleteFolder(data);
+            FileAccess.writeAll(data, backup);
+        });
+        assertThat(store.get(key)).contains("saved");
+        assertThat(store.compareAndSet(key, "saved", "new")).isTrue();
+    }
+
+    @Test
+    void aStoppedGroupHoldsUpOnlyTheCallsThatNeedIt() throws Exception {
+        store.put(newKeyIn(5), "");
+        two.close();
+        change(ConfigCommands.move(5, 1));
+        List<CompletableFuture<?>> stuck = new ArrayList<>();
+        for (int i = 0; i < 70; i++) {
+            stuck.add(store.getAsync(newKeyIn(5)));
+            stuck.add(store.putAsync(newKeyIn(6), "x".repeat(50_000)));
+            stuck.add(store.transactAsync(Transaction.EMPTY.delete(newKeyIn(0)).delete(newKeyIn(6))));
+        }
+        assertThat(store.compareAndSet(newKeyIn(0), Optional.empty(), "v")).isTrue();
+        config.close();
+        Stream.generate(() -> store.putAsync(newKeyIn(0), "v"))
+                .limit(70)
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertThat(stuck).noneMatch(CompletableFuture::isDone);
+
+        ReferenceGroup.start(List.of(config, two));
+        stuck.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void largeValuesArriveAndStayInNoSession() {
+        byte[] key = newKeyIn(0).getBytes(StandardCharsets.UTF_8);
+        byte[] value = new byte[200_000];
+        assertThat(store.compareAndSet(key, Optional.empty(), value)).isTrue();
+        assertThat(store.compareAndSetAsync(key, Optional.empty(), key).join()).isFalse();
+        assertThatThrownBy(() -> store.put(key, new byte[1 << 20])).hasMessageContaining("524288");
+        Transaction read = Transaction.EMPTY.get(key);
+        for (Transaction each : List.of(read, read.delete(newKeyIn(6)), read.delete(key))) {
+            try (KeyValueStore shortLived = connect(LONG)) {
+                assertThat(((TxnResult.Committed) shortLived.transact(each))
+                                .bytes()
+                                .get(0))
+                        .contains(value);
+            }
+        }
+        two.close();
+        change(ConfigCommands.move(0, 2));
+        try (RawClient client = new RawClient(one.addresses.get(0))) {
+            PullReply whole = ReferenceGroup.await(
+                    () -> client.call(
+                                    ShardKvServiceGrpc.getPullMethod(),
+                                    PullRequest.newBuilder().setVersion(2))
+                            .as(PullReply.parser()),
+                    PullReply::hasChunk);
+            assertThat(whole.getChunk().getSessionsList()).isNotEmpty();
+            assertThat(whole.getSerializedSize()).isLessThan(1_000);
+        }
+    }
+
+    private record Append(List<String> keys, String token, CompletableFuture<?> result) {}
+
+    /** Group 2 stays down and the callbacks stay blocked until all futures have ended, so only timeouts can end them. */
+    @Test
+    void amidBlockedCallbacksAStoppedGroupAndCloseEveryFutureEndsAndNoWriteIsLost() throws Exception {
+        Random random = new Random(Long.getLong("seed", 1));
+        Duration timeout = Duration.ofSeconds(3);
+        List<String> keys =
+                IntStream.range(0, 200).mapToObj(i -> newKeyIn(i % 10)).toList();
+        keys.subList(0, 10).forEach(store::delete);
+        CountDownLatch end = new CountDownLatch(1);
+        List<Append> appends = new ArrayList<>();
+        List<CompletableFuture<?>> futures = new ArrayList<>();
+        AtomicLong slowestNanos = new AtomicLong();
+        Thread test = Thread.currentThread();
+        KeyValueStore busy = connect(timeout);
+        Thread closing = new Thread(busy::close);
+        Map<Integer, Runnable> events = Map.of(
+                100,
+                () -> appends.get(50).result().exceptionally(failure -> null).join(),
+                random.nextInt(101, 300),
+                two.servers.get(0)::halt,
+                random.nextInt(500, 600),
+                closing::start);
+        for (int step = 0; step < 600; step++) {
+            events.getOrDefault(step, () -> {}).run();
+            long called = System.nanoTime();
+            Append append = startAppend(
+                    busy,
+                    random.ints(0, keys.size())
+                            .distinct()
+                            .limit(random.nextInt(5) == 0 ? 2 : 1)
+                            .mapToObj(keys::get)
+                            .toList(),
+                    "<" + step + ">");
+            appends.add(append);
+            for (CompletableFuture<?> future :
+                    List.of(append.result(), busy.getAsync(append.keys().get(0)))) {
+                boolean blocks = random.nextInt(10) == 0;
+                futures.add(future);
+                CompletableFuture<?> unused = future.whenComplete((value, failure) -> {
+                    slowestNanos.accumulateAndGet(System.nanoTime() - called, Math::max);
+                    if (blocks && !Thread.currentThread().equals(test)) {
+                        Uninterruptibles.awaitUninterruptibly(end);
+                    }
+                });
+            }
+        }
+        closing.join();
+        assertThat(futures).allMatch(CompletableFuture::isDone);
+        // a call that got a new timeout after its wait would take twice as long; the rest is room for a busy machine
+        assertThat(Duration.ofNanos(slowestNanos.get()))
+                .isLessThan(timeout.multipliedBy(9).dividedBy(5));
+        end.countDown();
+
+        two.close();
+        ReferenceGroup.start(List.of(two));
+        Map<String, String> values = Maps.toMap(keys, key -> store.get(key).orElse(""));
+        appends.forEach(append -> assertEffect(append, values));
+        assertThat(appends)
+                .map(append -> append.result().isCompletedExceptionally())
+                .contains(true, false);
+    }
+
+    private static Append startAppend(KeyValueStore target, List<String> keys, String token) {
+        return new Append(
+                keys,
+                token,
+                keys.size() == 1
+                        ? target.appendAsync(keys.get(0), token)
+                        : target.transactAsync(
+                                Transaction.EMPTY.append(keys.get(0), token).append(keys.get(1), token)));
+    }
+
+    private static void assertEffect(Append append, Map<String, String> values) {
+        Throwable failure = append.result().handle((done, thrown) -> thrown).join();
+        List<Integer> allowed =
+                failure instanceof UnknownOutcomeException ? List.of(0, 1) : List.of(failure == null ? 1 : 0);
+        assertThat(append.keys().stream()
+                        .map(key -> values.get(key).split(append.token(), -1).length - 1)
+                        .distinct())
+                .as("occurrences of %s", append)
+                .singleElement()
+                .isIn(allowed);
+    }
+}
