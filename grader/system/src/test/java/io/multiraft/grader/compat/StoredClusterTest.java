@@ -10,6 +10,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ReferenceGroup;
 import io.multiraft.grader.load.Implementations;
@@ -85,11 +86,15 @@ class StoredClusterTest {
     void theHandoversAreCompletedAndAllValuesAreThereAndAcceptATransaction(String release, @TempDir Path folder)
             throws Exception {
         Path data = Releases.unpack(release, "transfer", folder);
+        // to recover a transaction, each group must know all routes from its start
+        LocalCluster.freePorts(4)
+                .forEach(port -> routes.put(
+                        new Address("127.0.0.1:" + (22121 + routes.size())), new Address("127.0.0.1:" + port)));
         start(
                 new ConfigLayers(new RaftNodeFactory(), new ReplicaFactory(), new ConfigApplicationFactory())
                         .define(1, List.of(CONFIG_SERVER), ServiceOptions.DEFAULT, 10),
                 data.resolve("config-1"));
-        for (int gid : List.of(1, 3, 2)) { // group 2 calls the others
+        for (int gid : List.of(1, 2, 3)) {
             startGroup(gid, data);
         }
 
@@ -148,11 +153,11 @@ class StoredClusterTest {
     }
 
     private Address start(ServerDefinition definition, Path data) throws Exception {
-        Routes anyPort = new Routes(Optional.of(new Address("127.0.0.1:0")), routes);
-        Server server = Server.open(definition, data, anyPort, HostListener.SILENT, notice -> {});
+        Routes onFreePorts = new Routes(Optional.of(routes.get(definition.address())), routes);
+        Server server = Server.open(definition, data, onFreePorts, HostListener.SILENT, notice -> {});
         servers.add(server);
         starts.add(server.start());
-        routes.put(definition.address(), server.listenAddress());
+
         return server.listenAddress();
     }
 
