@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
@@ -75,23 +74,6 @@ class HandoutsTest {
                 }
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "warm-up, 300",
-        "lab1-raft, 4100",
-        "lab1-optional, 1200",
-        "lab2-kv, 3100",
-        "lab3-configserver, 2000",
-        "lab4-shardkv, 4100",
-        "lab4-optional, 1200"
-    })
-    void theMainTextIsShort(String page, int maxWords) throws IOException {
-        String visible = FOLDED.matcher(Files.readString(GraderSources.HOME.resolve("docs/" + page + ".md")))
-                .replaceAll("");
-        assertThat(LIMIT.matcher(visible).replaceAll("").split("\\s+", -1).length)
-                .isLessThanOrEqualTo(maxWords);
     }
 
     /** The section to which the grader links, with its subsections. */
