@@ -15,7 +15,7 @@ public interface Bucket {
     Optional<ByteString> get(ByteString key);
 
     /**
-     * Stores a committed value, or deletes the key if {@code value} is empty.
+     * Stores a committed value, which may have no bytes. {@code Optional.empty()} deletes the key.
      *
      * @throws IllegalArgumentException if the store refuses the value because of its size
      */

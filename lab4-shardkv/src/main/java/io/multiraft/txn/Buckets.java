@@ -16,7 +16,8 @@ public interface Buckets {
 
     /**
      * Has the {@link TxnParticipant} of {@code bucket} handle {@code request}, at most once. The client of step 4A finds
-     * the leader and repeats lost messages. Several requests can be in progress.
+     * the leader and repeats lost messages. Several requests can be in progress. Those to the same bucket keep their
+     * order, unless one gets {@code NO_REPLY}; those to different buckets can arrive in any order.
      *
      * @param onReply called exactly once, in a later event, unless the node stops first. If that client gives up, the
      *     status is {@code NO_REPLY}: the request may have been executed, or may still be, even after later ones

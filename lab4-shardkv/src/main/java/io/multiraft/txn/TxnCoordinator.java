@@ -7,7 +7,10 @@ import java.util.function.Consumer;
 
 /** Drives transactions. Each client has one, and so has each server, for recovery. Called on the node's event loop. */
 public interface TxnCoordinator {
-    /** How long a record stays unchanged before its client is presumed dead. */
+    /**
+     * How long a record stays unchanged before its client is presumed dead. A record that lists more than 40 buckets gets
+     * 50 ms for each of them instead.
+     */
     Duration RECOVERY_DELAY = Duration.ofSeconds(2);
 
     /**

@@ -25,6 +25,9 @@ final class SkeletonCommand extends Subcommand {
     @Option(names = "--up-to", paramLabel = "STEP")
     private String lastFinishedStep;
 
+    @Option(names = "--keep-edited")
+    private boolean keepsEdited;
+
     @Override
     public Integer call() {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
@@ -42,14 +45,18 @@ final class SkeletonCommand extends Subcommand {
         }
         List<String> modified = new ArrayList<>();
         skeletons.forEach(skeleton -> modified.addAll(target.modifiedFiles(skeleton)));
-        if (!modified.isEmpty()) {
-            throw new IllegalArgumentException("nothing was written, because these files were edited: "
-                    + String.join(", ", modified) + "; choose another folder or move the files away first");
+        if (!modified.isEmpty() && !keepsEdited) {
+            throw new IllegalArgumentException(
+                    "nothing was written, because these files were edited: " + String.join(", ", modified)
+                            + "; add --keep-edited to write only the other files, or choose another folder");
         }
         skeletons.forEach(skeleton -> {
             target.write(skeleton);
-            printLine("wrote " + skeleton.files().size() + " files to " + folder.resolve(skeleton.module()));
+            int written =
+                    skeleton.files().size() - target.modifiedFiles(skeleton).size();
+            printLine("wrote " + written + " files to " + folder.resolve(skeleton.module()));
         });
+        modified.forEach(file -> printLine("kept " + file));
         return ExitCode.OK;
     }
 }

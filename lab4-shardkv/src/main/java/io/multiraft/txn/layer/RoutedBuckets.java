@@ -52,7 +52,8 @@ final class RoutedBuckets implements Buckets {
             KvClientOptions options,
             int bucketCount) {
         this.context = context;
-        this.newClient = () -> clients.create(new StartedConfigClient(configClient), options);
+        ConfigClient shared = new SharedConfigClient(configClient, new HashMap<>());
+        this.newClient = () -> clients.create(shared, options);
         this.bucketCount = bucketCount;
     }
 
@@ -127,13 +128,20 @@ final class RoutedBuckets implements Buckets {
         action.run();
     }
 
-    private record StartedConfigClient(ConfigClient shared) implements ConfigClient {
+    /** Equal queries share one request. Otherwise, each router of a wide transaction would add a round trip. */
+    private record SharedConfigClient(ConfigClient started, Map<ConfigCommand, List<Consumer<ConfigResult>>> pending)
+            implements ConfigClient {
         @Override
         public void start(NodeContext context, Services services) {}
 
         @Override
         public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
-            shared.execute(command, onResult);
+            List<Consumer<ConfigResult>> callbacks = pending.computeIfAbsent(command, ignored -> new ArrayList<>());
+            callbacks.add(onResult);
+            if (callbacks.size() == 1) {
+                started.execute(
+                        command, result -> pending.remove(command).forEach(callback -> callback.accept(result)));
+            }
         }
     }
 }

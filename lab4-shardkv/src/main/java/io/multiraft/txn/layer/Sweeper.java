@@ -35,6 +35,9 @@ final class Sweeper {
     private static final int UNSEEN_BUCKETS_PER_SWEEP = 200;
     private static final long DELAY_MICROS = TxnCoordinator.RECOVERY_DELAY.toNanos() / 1_000;
 
+    /** A client may prepare one bucket after the other, and must have time for all of them. */
+    private static final long MICROS_PER_BUCKET = 50_000;
+
     private final NodeContext context;
     private final ShardMember member;
     private final int bucketCount;
@@ -130,7 +133,7 @@ final class Sweeper {
         Map<TxnRecord, Long> earlier = Objects.requireNonNullElse(waitingSince.remove(bucket), Map.of());
         for (TxnRecord record : records) {
             long since = earlier.getOrDefault(record, now);
-            if (now - since >= DELAY_MICROS) {
+            if (now - since >= Math.max(DELAY_MICROS, record.getBucketsCount() * MICROS_PER_BUCKET)) {
                 try {
                     coordinator.recover(bucket, record);
                 } catch (TodoException e) {

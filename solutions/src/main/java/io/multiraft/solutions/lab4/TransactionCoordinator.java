@@ -12,16 +12,22 @@ import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnRecord;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Drives transactions (book, chapter 7: coordinator). It stores nothing. The decision lies in the transaction's lowest
  * bucket, the <em>primary</em>, so anybody can complete what a dead client has begun.
+ *
+ * <p>The sections of this class follow an attempt through two-phase commit: prepare, decide, finish and forget.
  */
 final class TransactionCoordinator implements TxnCoordinator {
     private final NodeContext context;
@@ -39,9 +45,25 @@ final class TransactionCoordinator implements TxnCoordinator {
      * One run of two-phase commit.
      *
      * @param order the buckets, the primary first
-     * @param reads of the buckets that have been prepared
+     * @param promises by bucket: the reply {@code OK} of each bucket that is prepared
      */
-    record Attempt(Call call, long id, List<Integer> order, List<TxnOperation> reads) {}
+    record Attempt(Call call, long id, List<Integer> order, SortedMap<Integer, TxnReply> promises) {
+        int primary() {
+            return order.get(0);
+        }
+
+        List<Integer> unprepared() {
+            return order.stream()
+                    .filter(bucket -> !promises.containsKey(bucket))
+                    .toList();
+        }
+
+        List<TxnOperation> reads() {
+            return promises.values().stream()
+                    .flatMap(promise -> promise.getReadsList().stream())
+                    .toList();
+        }
+    }
 
     TransactionCoordinator(NodeContext context, Buckets buckets, KvClientOptions options) {
         this.context = context;
@@ -64,6 +86,8 @@ final class TransactionCoordinator implements TxnCoordinator {
         }
     }
 
+    // ==== One bucket: a single request ===============================================================================
+
     /** Executes a transaction whose keys are all in {@code bucket}. */
     void run(Call call, int bucket) {
         // region 4E | throw new TodoException("4E", "send the transaction to its bucket, and report the result");
@@ -75,12 +99,145 @@ final class TransactionCoordinator implements TxnCoordinator {
             TxnResult result = switch (reply.getStatus()) {
                 case OK -> committed(reply.getReadsList());
                 case NO_REPLY -> new TxnResult.Unknown(reply.getReason());
-                default -> withoutEffect(reply);
+                default -> notCommitted(reply);
             };
             call.onResult().accept(result);
         });
         // endregion
     }
+
+    // ==== Prepare: each bucket locks its keys and votes ==============================================================
+
+    /** Begins an attempt to commit a transaction over several buckets. */
+    void begin(Call call) {
+        // region 4F | throw new TodoException("4F", "prepare each bucket, decide at the primary, and finish");
+        Attempt attempt =
+                new Attempt(call, buckets.newId(), List.copyOf(call.parts().keySet()), new TreeMap<>());
+        // the primary comes first, because recovery takes a primary without a record for an abort
+        prepare(attempt, List.of(attempt.primary()));
+        // endregion
+    }
+
+    // region 4F
+    private void prepare(Attempt attempt, List<Integer> voters) {
+        Map<Integer, List<TxnOperation>> parts = attempt.call().parts();
+        sendToAll(
+                voters,
+                bucket -> TxnMessages.prepare(attempt.id(), attempt.order(), parts.get(bucket)),
+                votes -> countVotes(attempt, votes));
+    }
+
+    private void countVotes(Attempt attempt, Map<Integer, TxnReply> votes) {
+        List<TxnReply> refusals = new ArrayList<>();
+        List<Integer> locked = new ArrayList<>();
+        votes.forEach((bucket, vote) -> {
+            if (vote.getStatus() == Status.OK) {
+                attempt.promises().put(bucket, vote);
+            } else if (vote.getStatus() == Status.LOCKED && hasTime(attempt.call())) {
+                locked.add(bucket);
+            } else {
+                refusals.add(vote);
+            }
+        });
+        if (!refusals.isEmpty()) {
+            abort(attempt, notCommitted(refusals.get(0)));
+        } else if (TxnMessages.bytesOf(attempt.reads()) > Transaction.MAX_BYTES) {
+            abort(attempt, new TxnResult.TooLarge(Transaction.MAX_BYTES));
+        } else if (!locked.isEmpty()) {
+            waitForLock(attempt, locked.get(0));
+        } else if (!attempt.unprepared().isEmpty()) {
+            prepare(attempt, attempt.unprepared());
+        } else {
+            decide(attempt);
+        }
+    }
+
+    /** An attempt that waits for a bucket keeps locks only in lower buckets, so attempts never wait in a cycle. */
+    private void waitForLock(Attempt attempt, int bucket) {
+        Map<Integer, TxnReply> higher = attempt.promises().tailMap(bucket);
+        finish(attempt.id(), higher.keySet(), Status.ABORTED, replies -> {
+            higher.clear();
+            // an unanswered FINISH may still arrive, so this attempt must not prepare its bucket again
+            if (!areAllOk(replies)) { // 4G
+                abort(attempt, new TxnResult.Aborted("a bucket did not reply"));
+                return;
+            }
+            pauseBefore(() -> prepare(attempt, List.of(bucket)));
+        });
+    }
+
+    /**
+     * Ends an attempt before its DECIDE. Only this client can ask for a commit, so the abort is certain without the
+     * primary. A bucket whose vote is missing may have locked its keys, and is left to recovery.
+     */
+    private void abort(Attempt attempt, TxnResult result) {
+        finish(attempt.id(), attempt.promises().keySet(), Status.ABORTED, replies -> report(attempt, result));
+    }
+
+    // ==== Decide: the primary commits, unless recovery has aborted the attempt =======================================
+
+    private void decide(Attempt attempt) {
+        buckets.send(attempt.primary(), TxnMessages.decide(attempt.id(), /* commit= */ true), decision -> {
+            if (decision.getStatus() == Status.NO_REPLY) {
+                // the primary may have committed or not, so the other buckets must keep their locks
+                report(attempt, new TxnResult.Unknown(decision.getReason()));
+            } else {
+                finishAndForget(
+                        attempt.id(), attempt.order(), decision.getStatus(), () -> reportOrRetry(attempt, decision));
+            }
+        });
+    }
+
+    // ==== Finish and forget: the other buckets follow the decision, and then the primary deletes it ==================
+
+    private void finishAndForget(long id, List<Integer> order, Status decision, Runnable onDone) {
+        finish(id, order.subList(1, order.size()), decision, replies -> {
+            // a bucket that has not finished will ask the primary, and would take a missing record for an abort
+            if (decision == Status.COMMITTED && areAllOk(replies)) { // 4G
+                forget(id, order.get(0), onDone);
+                return;
+            }
+            onDone.run();
+        });
+    }
+
+    private void finish(
+            long id, Collection<Integer> prepared, Status decision, Consumer<Map<Integer, TxnReply>> onReplies) {
+        sendToAll(prepared, bucket -> TxnMessages.finish(id, decision == Status.COMMITTED), onReplies);
+    }
+    // endregion
+
+    // region 4G
+    private void forget(long id, int primary, Runnable onDone) {
+        buckets.send(primary, TxnMessages.forget(id), reply -> onDone.run());
+    }
+
+    private static boolean areAllOk(Map<Integer, TxnReply> replies) {
+        return replies.values().stream().allMatch(reply -> reply.getStatus() == Status.OK);
+    }
+    // endregion
+
+    // ==== Recover: a leader completes the attempt of a silent client =================================================
+
+    @Override
+    public void recover(int bucket, TxnRecord record) {
+        // region 4G | throw new TodoException("4G", "ask the primary to abort, and act on its reply");
+        int primary = record.getBuckets(0);
+        // the client may be alive and ask for a commit; the primary's log decides who comes first
+        buckets.send(primary, TxnMessages.decide(record.getId(), /* commit= */ false), decision -> {
+            if (decision.getStatus() == Status.NO_REPLY) {
+                return; // the record stays, so this method is called again
+            }
+            if (bucket == primary) {
+                finishAndForget(record.getId(), record.getBucketsList(), decision.getStatus(), () -> {});
+            } else {
+                finish(record.getId(), List.of(bucket), decision.getStatus(), replies -> {});
+            }
+        });
+        // endregion
+    }
+
+    // ==== Results, pauses and requests ===============================================================================
 
     // region 4E
     private static TxnResult committed(List<TxnOperation> reads) {
@@ -90,7 +247,7 @@ final class TransactionCoordinator implements TxnCoordinator {
                 .toList());
     }
 
-    private static TxnResult withoutEffect(TxnReply reply) {
+    private static TxnResult notCommitted(TxnReply reply) {
         return switch (reply.getStatus()) {
             case CONDITION_FAILED -> new TxnResult.ConditionFailed(reply.getPosition());
             case TOO_LARGE -> new TxnResult.TooLarge(reply.getLimitBytes());
@@ -101,91 +258,25 @@ final class TransactionCoordinator implements TxnCoordinator {
     }
     // endregion
 
-    /** Begins an attempt to commit a transaction over several buckets. */
-    void begin(Call call) {
-        // region 4F | throw new TodoException("4F", "prepare each bucket, decide at the primary, and finish");
-        // all transactions lock in the same order, so none can wait for another that waits for it
-        List<Integer> order = List.copyOf(call.parts().keySet());
-        prepare(new Attempt(call, buckets.newId(), order, new ArrayList<>()), 0);
-        // endregion
-    }
-
     // region 4F
-    private void prepare(Attempt attempt, int index) {
-        int bucket = attempt.order().get(index);
-        List<TxnOperation> part = attempt.call().parts().get(bucket);
-        buckets.send(bucket, TxnMessages.prepare(attempt.id(), attempt.order(), part), vote -> {
-            attempt.reads().addAll(vote.getReadsList());
-            if (vote.getStatus() == Status.LOCKED && hasTime(attempt.call())) {
-                pauseBefore(() -> prepare(attempt, index));
-            } else if (vote.getStatus() != Status.OK) {
-                // a bucket that has not replied may have locked its keys, and is left to recovery
-                abort(attempt, index, vote);
-            } else if (TxnMessages.bytesOf(attempt.reads()) > Transaction.MAX_BYTES) {
-                abort(attempt, index + 1, TxnMessages.tooLarge(Transaction.MAX_BYTES));
-            } else if (index + 1 < attempt.order().size()) {
-                prepare(attempt, index + 1);
-            } else {
-                commit(attempt);
-            }
-        });
-    }
-
-    /** Only this client can ask for a commit, and it has not. So the abort is certain, whoever learns of it. */
-    private void abort(Attempt attempt, int prepared, TxnReply cause) {
-        Consumer<TxnResult> onResult = attempt.call().onResult();
-        finish(attempt.order().subList(0, prepared), attempt.id(), false, all -> onResult.accept(withoutEffect(cause)));
-    }
-
-    private void commit(Attempt attempt) {
-        Call call = attempt.call();
-        buckets.send(attempt.order().get(0), TxnMessages.decide(attempt.id(), true), decision -> {
-            if (decision.getStatus() == Status.NO_REPLY) {
-                // the primary may have committed or not, so the other buckets must keep their locks
-                call.onResult().accept(new TxnResult.Unknown(decision.getReason()));
-                return;
-            }
-            boolean isCommitted = decision.getStatus() == Status.COMMITTED;
-            spread(attempt.order(), attempt.id(), isCommitted, () -> {
-                // the reads have lost their locks, and requests about the old id may still be on their way
-                if (!isCommitted && hasTime(call)) { // 4G
-                    begin(call);
-                    return;
-                }
-                call.onResult().accept(isCommitted ? committed(attempt.reads()) : withoutEffect(decision));
-            });
-        });
-    }
-
-    /** Tells the other buckets what the primary has decided. */
-    private void spread(List<Integer> order, long id, boolean commit, Runnable then) {
-        finish(order.subList(1, order.size()), id, commit, allHaveFinished -> {
-            // a bucket that has not finished will ask the primary, and would take a missing record for an abort
-            if (commit && allHaveFinished) { // 4G
-                buckets.send(order.get(0), TxnMessages.forget(id), reply -> then.run());
-                return;
-            }
-            then.run();
-        });
-    }
-
-    /** Finishes one bucket after the other, and reports whether all of them have replied. */
-    private void finish(List<Integer> remaining, long id, boolean commit, Consumer<Boolean> then) {
-        if (remaining.isEmpty()) {
-            then.accept(true);
+    private void reportOrRetry(Attempt attempt, TxnReply decision) {
+        // the reads have lost their locks, and requests about the old id may still be on their way
+        if (decision.getStatus() != Status.COMMITTED && hasTime(attempt.call())) { // 4G
+            begin(attempt.call());
             return;
         }
-        buckets.send(remaining.get(0), TxnMessages.finish(id, commit), reply -> {
-            boolean hasFinished = reply.getStatus() == Status.OK;
-            finish(remaining.subList(1, remaining.size()), id, commit, others -> then.accept(hasFinished && others));
-        });
+        report(attempt, decision.getStatus() == Status.COMMITTED ? committed(attempt.reads()) : notCommitted(decision));
+    }
+
+    private static void report(Attempt attempt, TxnResult result) {
+        attempt.call().onResult().accept(result);
     }
 
     private boolean hasTime(Call call) {
         return context.nowMicros() < call.deadlineMicros();
     }
 
-    /** The pause is random, so that no client always comes just after another. */
+    /** The pause is random, because with equal pauses the same client could lose every race for a lock. */
     private void pauseBefore(Runnable retry) {
         context.setTimer(
                 "retry",
@@ -194,22 +285,23 @@ final class TransactionCoordinator implements TxnCoordinator {
     }
     // endregion
 
-    @Override
-    public void recover(int bucket, TxnRecord record) {
-        // region 4G | throw new TodoException("4G", "ask the primary to abort, and act on its reply");
-        int primary = record.getBuckets(0);
-        // the client may be alive and ask for a commit; the primary's log decides who comes first
-        buckets.send(primary, TxnMessages.decide(record.getId(), false), decision -> {
-            if (decision.getStatus() == Status.NO_REPLY) {
-                return; // the record stays, so this method is called again
-            }
-            boolean commit = decision.getStatus() == Status.COMMITTED;
-            if (bucket == primary) {
-                spread(record.getBucketsList(), record.getId(), commit, () -> {});
-            } else {
-                finish(List.of(bucket), record.getId(), commit, hasFinished -> {});
-            }
-        });
-        // endregion
+    /** Sends a request to each receiver at once. Passes on the replies, sorted by bucket, when all of them are there. */
+    void sendToAll(
+            Collection<Integer> receivers,
+            IntFunction<TxnRequest> requestTo,
+            Consumer<Map<Integer, TxnReply>> onReplies) {
+        Map<Integer, TxnReply> replies = new TreeMap<>();
+        int expected = receivers.size();
+        for (int bucket : receivers) {
+            buckets.send(bucket, requestTo.apply(bucket), reply -> {
+                replies.put(bucket, reply);
+                if (replies.size() == expected) {
+                    onReplies.accept(replies);
+                }
+            });
+        }
+        if (expected == 0) {
+            onReplies.accept(replies);
+        }
     }
 }

@@ -100,12 +100,15 @@ public final class RunMetrics {
 
     /** Ends the current run, passed or failed. */
     void endRun() {
-        for (Simulation simulation : simulations) {
-            events += simulation.eventCount();
-            virtualMicros += simulation.nowMicros();
-            traceHash = SimRandom.mix(traceHash, simulation.traceHash());
-        }
+        simulations.forEach(this::addFinished);
         simulations.clear();
+    }
+
+    /** Counts a simulation that has ended, without keeping it. */
+    void addFinished(Simulation simulation) {
+        events += simulation.eventCount();
+        virtualMicros += simulation.nowMicros();
+        traceHash = SimRandom.mix(traceHash, simulation.traceHash());
     }
 
     /** Number of runs. */

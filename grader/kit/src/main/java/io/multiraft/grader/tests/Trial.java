@@ -3,6 +3,8 @@ package io.multiraft.grader.tests;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -14,6 +16,7 @@ import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -104,6 +107,33 @@ public abstract class Trial {
                     context.metrics().setTranscript(test.sentences());
                 },
                 isTraced());
+    }
+
+    /**
+     * Runs a search through many inputs. Reports the failing input that it finds, or else returns the number of runs.
+     *
+     * @param search passes each of its finished simulations to its argument
+     */
+    final long search(Function<Consumer<Simulation>, Optional<RandomSteps<?>>> search) {
+        RunMetrics metrics = context.metrics();
+        long before = metrics.stepsWithoutSimulation();
+        metrics.setRecorder(null);
+        Optional<RandomSteps<?>> failing = search.apply(simulation -> {
+            metrics.addFinished(simulation);
+            reportProgress();
+        });
+        if (failing.isPresent()) {
+            execute(failing.get());
+            throw new Violation(Property.DETERMINISM, Text.of("spec.search-not-repeatable"));
+        }
+        return metrics.stepsWithoutSimulation() - before;
+    }
+
+    /** Lets the report say how many runs a complete search has had, and within which bounds. */
+    final void reportSearch(long runs, long maxDisturbances, long maxTurns) {
+        context.metrics().addCoverage("searchedRuns", runs);
+        context.metrics().coverage().put("searchedDisturbances", maxDisturbances);
+        context.metrics().coverage().put("searchedTurns", maxTurns);
     }
 
     /** Makes the calls of a test that has no simulation. */

@@ -65,7 +65,34 @@ public final class OptionalStepsCases {
                 NO_MAJORITY,
                 new Deadline(script -> script.awaitPreVote().answer(GRANT, N2), ONE_TIMEOUT),
                 new Deadline(script -> lead(script).connect(SILENT, N2).read(), TWO_TIMEOUTS));
-        return underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic());
+        return Cases.concat(
+                underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()), withLastReplies());
+    }
+
+    /**
+     * The only follower that replies confirms entries or a snapshot, and is then silent for less than an election timeout.
+     * This happens in each phase of the leader's period, so no reply may make it forget the earlier ones.
+     */
+    private static List<Script> withLastReplies() {
+        List<Script> scripts = new ArrayList<>();
+        for (int entriesPerCompaction : List.of(0, 1)) {
+            for (int heartbeats = ONE_TIMEOUT; heartbeats < TWO_TIMEOUTS; heartbeats++) {
+                scripts.add(lead(threeVoters().compactingEvery(entriesPerCompaction))
+                        .connect(HEARTBEATS_ONLY, N3)
+                        .propose()
+                        .propose()
+                        .propose()
+                        .connect(SILENT, N2)
+                        .waitHeartbeats(heartbeats)
+                        .connect(NORMAL, N3)
+                        .repeat(4, script -> script.lateReply(N3))
+                        .connect(SILENT, N3)
+                        .waitHeartbeats(2)
+                        .connect(NORMAL, N3)
+                        .waitHeartbeats(1));
+            }
+        }
+        return scripts;
     }
 
     private static List<Script> ofTransfers() {

@@ -48,6 +48,9 @@ final class RaftLogRules {
     /** The log when the number of written bytes was last checked. */
     private LogModel savedLog = LogModel.EMPTY;
 
+    /** 1B 3: after a rejection because of a conflict, the log without the conflicting entry, which is permitted too. */
+    private Optional<LogModel> withoutConflict = Optional.empty();
+
     RaftLogRules(JudgedServer n1, RaftElectionRules electionRules, RaftCommitRules commitRules, boolean checksWrites) {
         this.commitRules = commitRules;
         this.n1 = n1;
@@ -104,6 +107,10 @@ final class RaftLogRules {
     }
 
     private void checkLog(RaftStatus status, long installedIndex) {
+        withoutConflict
+                .filter(shorter -> shorter.lastIndex() == status.lastIndex())
+                .ifPresent(shorter -> n1.become(n1.state().withLog(shorter)));
+        withoutConflict = Optional.empty();
         if (n1.role() == Role.LEADER && status.lastIndex() == n1.log().lastIndex() + 1) {
             appendNoOp();
         }
@@ -159,6 +166,12 @@ final class RaftLogRules {
         if (request.getTerm() == n1.term()) {
             boolean isStored = !compacted && expected.reply().getSuccess();
             commitRules.hearFromLeader(request.getLeaderCommit(), isStored ? lastIndexOf(request) : 0);
+            long prev = request.getPrevLogIndex();
+            if (!expected.reply().getSuccess()
+                    && prev > n1.compactedIndex()
+                    && prev <= before.log().lastIndex()) {
+                withoutConflict = Optional.of(before.log().prefix(prev - 1));
+            }
         }
         return new ReplyCheck(compacted, reply -> {
             AppendEntriesReply actual = reply.parse(AppendEntriesReply.parser());

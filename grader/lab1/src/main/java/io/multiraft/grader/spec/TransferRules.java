@@ -20,11 +20,16 @@ import io.multiraft.raft.rpc.TimeoutNowRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** The rules of step 1F for the server n1, as the leader and as the target of a transfer. */
 final class TransferRules implements Observer {
-    /** A transfer that n1 has accepted when its log ended at {@code lastIndex}. */
-    private record Attempt(Address target, long term, long beganAt, long lastIndex) {}
+    /**
+     * A transfer that n1 has accepted when its log ended at {@code lastIndex}. Another call for the same target may begin
+     * a new transfer, or change nothing, as in etcd. So the first call says how long it must last, and the latest one how
+     * long it may.
+     */
+    private record Attempt(Address target, long term, long beganAt, long repeatedAt, long lastIndex) {}
 
     private final ScriptedServer n1;
     private Optional<Attempt> attempt = Optional.empty();
@@ -33,6 +38,9 @@ final class TransferRules implements Observer {
     private long waitingSince = NEVER;
 
     private boolean hasSentTimeoutNow;
+
+    /** Whether n1 has shown in this way that its latest transfer has ended. */
+    private boolean hasAcceptedCommand;
 
     /** The term of the election that the latest TimeoutNow has asked of n1. */
     private long requestedTerm;
@@ -43,16 +51,16 @@ final class TransferRules implements Observer {
 
     /** Whether a transfer can still be in progress. */
     boolean mayBeInProgress() {
-        return isYoungerThan(2 * n1.maxTimeout + SLACK);
+        return isYoungerThan(Attempt::repeatedAt, 2 * n1.maxTimeout + SLACK);
     }
 
     /** Whether n1 must not have given up its transfer yet. */
     boolean isInProgress() {
-        return n1.isLeader() && isYoungerThan(n1.minTimeout - SLACK);
+        return n1.isLeader() && isYoungerThan(Attempt::beganAt, n1.minTimeout - SLACK);
     }
 
-    private boolean isYoungerThan(long age) {
-        return attempt.filter(current -> current.term() == n1.ledTerm && n1.now() - current.beganAt() < age)
+    private boolean isYoungerThan(ToLongFunction<Attempt> start, long age) {
+        return attempt.filter(current -> current.term() == n1.ledTerm && n1.now() - start.applyAsLong(current) < age)
                 .isPresent();
     }
 
@@ -80,9 +88,17 @@ final class TransferRules implements Observer {
         List<ChangeResult> allowed = allowedResults(target);
         ChangeResult result = raft.transferLeadership(target);
         if (result == ChangeResult.ACCEPTED) {
-            attempt = Optional.of(new Attempt(target, n1.ledTerm, n1.now(), n1.log.size()));
+            Optional<Attempt> same = attempt.filter(
+                    earlier -> earlier.target().equals(target) && mayBeInProgress() && !hasAcceptedCommand);
+            attempt = Optional.of(new Attempt(
+                    target,
+                    n1.ledTerm,
+                    same.map(Attempt::beganAt).orElse(n1.now()),
+                    n1.now(),
+                    same.map(Attempt::lastIndex).orElse((long) n1.log.size())));
             waitingSince = NEVER;
-            hasSentTimeoutNow = false;
+            hasSentTimeoutNow &= same.isPresent();
+            hasAcceptedCommand = false;
         }
         return () -> require(
                 result != null && allowed.contains(result),
@@ -112,6 +128,7 @@ final class TransferRules implements Observer {
                 attempt.map(current -> (n1.now() - current.beganAt()) / 1_000).orElse(0L);
         Proposal result = raft.propose(command);
         if (result instanceof Proposal.Accepted accepted) {
+            hasAcceptedCommand = true;
             n1.addNoOpsUpTo(accepted.index() - 1);
             n1.log.add(LogEntry.newBuilder()
                     .setTerm(n1.ledTerm)

@@ -32,6 +32,8 @@ final class ClientCases {
             OF_ONE_GROUP,
             List.of(
                     under(WRONG_GROUP),
+                    Cases.concat(List.of(new ClientStep.OutdatedQueries()), under(WRONG_GROUP)),
+                    Cases.concat(List.of(new ClientStep.OutdatedQueries()), under()),
                     under(new ReplaceServers()),
                     under(new ReplaceServers(), WRONG_GROUP),
                     under(new ToggleConfigServers(), WRONG_GROUP),

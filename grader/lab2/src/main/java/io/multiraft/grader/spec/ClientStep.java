@@ -44,6 +44,9 @@ sealed interface ClientStep {
     /** The config servers crash, or run again if they are down. */
     record ToggleConfigServers() implements ClusterChange {}
 
+    /** All buckets move. Once the client knows this, its queries return the configuration before the move. */
+    record OutdatedQueries() implements ClusterChange {}
+
     /** A group leaves, and joins again with another server. */
     record ReplaceServers() implements ClusterChange {}
 

@@ -82,7 +82,10 @@ final class ServiceCases {
             case SNAPSHOTS ->
                 Cases.concat(
                         overlapping(List.of(APPEND), List.of(APPEND, DUPLICATE), BY_SNAPSHOT),
-                        repeated(List.of(DUPLICATE, APPEND, DELETE, GET), BY_SNAPSHOT));
+                        repeated(List.of(DUPLICATE, APPEND, DELETE, GET), BY_SNAPSHOT),
+                        Stream.of(APPEND, DUPLICATE, DELETE)
+                                .map(ServiceCases::rightAfterSnapshot)
+                                .toList());
             case READS ->
                 Cases.concat(
                         overlapping(List.of(GET, APPEND), List.of(GET, OTHER_PUT), BY_SNAPSHOT),
@@ -131,6 +134,20 @@ final class ServiceCases {
             }
         }
         return cases;
+    }
+
+    /** Nothing that belongs to the installation of a snapshot can wait for a later event. */
+    private static List<ServiceStep> rightAfterSnapshot(ServiceStep command) {
+        return List.of(
+                OTHER_PUT,
+                COMMIT,
+                ELECT_N2,
+                APPEND,
+                COMMIT,
+                command,
+                OTHER_PUT,
+                new Commit(100, /* entriesToApply= */ 0),
+                new ServiceStep.InstallAndApply(N1));
     }
 
     /** Raft never finishes {@code request}, so it must time out. */

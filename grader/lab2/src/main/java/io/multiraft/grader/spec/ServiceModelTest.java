@@ -137,7 +137,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 .map(steps -> new RandomSteps<>(steps, () -> {
                     ServiceModelTest test = new ServiceModelTest(
                             profile, ServiceCases.SITUATION, /* endsWithExamination= */ false, implementations, seed);
-                    test.inspectsMembers = false;
+                    test.inspectsMembers = steps.stream().anyMatch(ServiceStep.InstallAndApply.class::isInstance);
                     return test;
                 }));
     }
@@ -229,7 +229,10 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         } else if (step instanceof ServiceStep.Restart restart) {
             restart(restart.member().from(members), restart.isFlushed(), restart.survivalPermille());
         } else if (step instanceof ServiceStep.InstallSnapshot install) {
-            installSnapshot(install.member().from(members), install.reusesEarlierSnapshot());
+            installSnapshot(install.member().from(members), install.reusesEarlierSnapshot(), /* appliesMore= */ false);
+        } else if (step instanceof ServiceStep.InstallAndApply install) {
+            installSnapshot(
+                    install.member().from(members), /* reusesEarlierSnapshot= */ false, /* appliesMore= */ true);
         } else {
             waitFor(((ServiceStep.Wait) step).millis());
         }
@@ -515,7 +518,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         }
     }
 
-    private void installSnapshot(GroupMember member, boolean reusesEarlierSnapshot) {
+    private void installSnapshot(GroupMember member, boolean reusesEarlierSnapshot, boolean appliesMore) {
         if (members.size() == 1) {
             return;
         }
@@ -535,10 +538,16 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             electOtherMember();
         }
         record(Text.of("kv-spec.installs", member.address(), source.address(), index));
+        if (appliesMore) {
+            recordResult(Text.of("kv-spec.applies-at-once"));
+        }
         long[] reportedIndex = {0};
         act(member, () -> {
             member.install(snapshot);
             reportedIndex[0] = member.appliedIndexOfStateMachine();
+            if (appliesMore) {
+                member.receiveEntries(Integer.MAX_VALUE);
+            }
         });
         require(
                 reportedIndex[0] == index,
@@ -611,7 +620,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 optionally("put", () -> put(leader, Pick.FIRST, Value.UNIQUE));
                 optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));
                 closeSnapshot(leader);
-                installSnapshot(follower, /* reusesEarlierSnapshot= */ true);
+                installSnapshot(follower, /* reusesEarlierSnapshot= */ true, /* appliesMore= */ false);
             }
         }
     }

@@ -63,6 +63,9 @@ sealed interface ServiceStep {
     /** A member receives a snapshot of the other one. */
     record InstallSnapshot(Pick member, @Plain("false") boolean reusesEarlierSnapshot) implements ServiceStep {}
 
+    /** Like {@link InstallSnapshot}, but Raft applies the committed entries after it in the same event. */
+    record InstallAndApply(Pick member) implements ServiceStep {}
+
     /** Nothing happens for some time. */
     record Wait(long millis) implements ServiceStep {}
 

@@ -43,13 +43,14 @@ import java.util.function.Consumer;
  * with a read of all keys must be strictly serializable.
  */
 public final class TxnRun extends ReplicatedRun {
-    private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "");
+    private static final List<String> KEYS = List.of("a", "b", "c", "d", "e;\0é", "");
 
     /** Without recovery, a client that gives up would leave its locks behind. */
     private static final KvClientOptions PATIENT = KvClientOptions.DEFAULT.withDeadline(Duration.ofHours(1));
 
     private static final KvClientOptions HASTY = KvClientOptions.DEFAULT.withDeadline(Duration.ofMillis(800));
     private static final int CRASH_PERMILLE = 15;
+    private static final int LARGE_BYTES = 500 << 10;
 
     private final Implementations code;
     private final boolean spansBuckets;
@@ -59,6 +60,7 @@ public final class TxnRun extends ReplicatedRun {
     private final TxnHistoryChecker history = new TxnHistoryChecker();
     private final Map<Address, RandomClient> byAddress = new HashMap<>();
     private long lastValue;
+    private long puts;
     private long results;
     private long commits;
     private long crashes;
@@ -205,7 +207,7 @@ public final class TxnRun extends ReplicatedRun {
                 ByteString drawn = randomKey();
                 ByteString key = spansBuckets || system.bucketOf(drawn) == system.bucketOf(first) ? drawn : first;
                 transaction = switch (random.nextInt(16)) {
-                    case 0 -> transaction.with(TxnOperation.Kind.PUT, key, Optional.of(newValue()));
+                    case 0 -> transaction.with(TxnOperation.Kind.PUT, key, Optional.of(valueToPut()));
                     case 1 -> transaction.with(TxnOperation.Kind.EXPECT, key, seen.getOrDefault(key, Optional.empty()));
                     case 2, 3, 4, 5, 6, 7, 8 -> transaction.with(TxnOperation.Kind.GET, key, Optional.empty());
                     default -> transaction.with(TxnOperation.Kind.APPEND, key, Optional.of(newValue()));
@@ -216,6 +218,12 @@ public final class TxnRun extends ReplicatedRun {
 
         private ByteString randomKey() {
             return Keys.ofText(KEYS.get(random.nextInt(KEYS.size())));
+        }
+
+        /** One value of some runs is so large that its lock needs a chunk of its own. */
+        private ByteString valueToPut() {
+            boolean isLarge = ++puts == 1 && simulation.seed() % 8 == 0;
+            return Keys.ofText(isLarge ? "v".repeat(LARGE_BYTES) : "").concat(newValue());
         }
 
         private ByteString newValue() {

@@ -25,8 +25,11 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.txn.TxnParticipant;
+import io.multiraft.txn.layer.TxnCommands;
 import io.multiraft.txn.layer.TxnStore;
 import io.multiraft.txn.rpc.Leftovers;
+import io.multiraft.txn.rpc.TxnRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -35,12 +38,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Three buckets without Raft and without groups. Each is one node, with the participant under test. */
+/** Buckets without Raft and without groups. Each is one node, with the participant under test. */
 final class ScriptedBuckets {
-    static final int COUNT = 3;
+    static final Duration GIVE_UP_TIME = Duration.ofMillis(2);
 
     final Simulation simulation;
+    final int count;
+    final TxnCauses causes = new TxnCauses();
 
     private final Implementations code;
     private final List<TxnSender> leaders = new ArrayList<>();
@@ -50,25 +57,35 @@ final class ScriptedBuckets {
     private final Map<ByteString, ByteString> values = new HashMap<>();
 
     private final SetMultimap<ByteString, ByteString> everStored = LinkedHashMultimap.create();
+    /** By bucket, until it handles its next request. */
+    private final Map<Integer, Leftovers> knownLeftovers = new HashMap<>();
+
+    private Optional<Consumer<TxnSender.Exchange>> interceptor = Optional.empty();
+    private Duration giveUpTime = GIVE_UP_TIME;
     private long lastId;
     private long lastTimerNumber;
     private boolean hasHadMishap;
     private boolean needsRecovery;
 
-    ScriptedBuckets(Simulation simulation, Implementations code) {
+    ScriptedBuckets(Simulation simulation, Implementations code, int count) {
         this.simulation = simulation;
         this.code = code;
+        this.count = count;
     }
 
-    static int bucketOf(ByteString key) {
-        return Key2BucketID.of(key, COUNT);
+    Stream<Integer> numbers() {
+        return IntStream.range(0, count).boxed();
+    }
+
+    int bucketOf(ByteString key) {
+        return Key2BucketID.of(key, count);
     }
 
     static Address addressOf(int bucket) {
         return new Address("b" + bucket);
     }
 
-    static void call(NodeContext from, KvCommand command, Consumer<KvReply> onReply) {
+    void call(NodeContext from, KvCommand command, Consumer<KvReply> onReply) {
         ShardRequest request = ShardRequest.newBuilder().setCommand(command).build();
         from.call(
                 addressOf(bucketOf(command.getKey())),
@@ -79,17 +96,17 @@ final class ScriptedBuckets {
     }
 
     void boot() {
-        for (int bucket = 0; bucket < COUNT; bucket++) {
+        for (int bucket : numbers().toList()) {
             TxnSender leader = new TxnSender(this, addressOf(bucket));
             leaders.add(leader);
             leader.node.boot((context, services) -> {
-                serve(new MemoryState(context.storage()), services);
+                serve(bucket, new MemoryState(context.storage()), services);
                 leader.start(code.transactions());
             });
         }
     }
 
-    private void serve(State state, Services services) {
+    private void serve(int bucket, State state, Services services) {
         TxnParticipant participant = code.transactions().transactions().participant(KvLimits.DEFAULT);
         TxnStore store =
                 new TxnStore(new ObservedStore(code.kvStore().create(KvLimits.DEFAULT)), () -> participant, key -> {});
@@ -97,6 +114,10 @@ final class ScriptedBuckets {
         services.handle(ShardKvServiceGrpc.getDoCommandMethod(), request -> {
             KvReply reply = ClientNode.decode(
                     KvReply.parser(), store.execute(request.getCommand(), state).reply());
+            TxnCommands.requestIn(request.getCommand()).ifPresent(handled -> {
+                knownLeftovers.remove(bucket);
+                causes.observe(bucket, handled, TxnCommands.replyIn(reply), simulation.eventCount());
+            });
             values.forEach(everStored::put);
             return reply;
         });
@@ -119,7 +140,25 @@ final class ScriptedBuckets {
         }
     }
 
-    /** For each bucket, the coordinator that recovers its records. */
+    /** Adds a server that recovers the records of all buckets. */
+    void useOneLeader() {
+        if (!haveOneLeader()) {
+            TxnSender leader = new TxnSender(this, new Address("s1"));
+            leaders.add(leader);
+            leader.node.boot((context, services) -> leader.start(code.transactions()));
+        }
+    }
+
+    boolean haveOneLeader() {
+        return leaders.size() > count;
+    }
+
+    /** The server that recovers the records of {@code bucket}. */
+    TxnSender leaderOf(int bucket) {
+        return leaders.get(haveOneLeader() ? count : bucket);
+    }
+
+    /** All servers, beginning with that of each bucket. */
     List<TxnSender> leaders() {
         return leaders;
     }
@@ -132,7 +171,15 @@ final class ScriptedBuckets {
         return everStored.get(key);
     }
 
+    List<TxnRecord> records(int bucket) {
+        return leftovers(bucket).getRecordsList();
+    }
+
     Leftovers leftovers(int bucket) {
+        return knownLeftovers.computeIfAbsent(bucket, this::readLeftovers);
+    }
+
+    private Leftovers readLeftovers(int bucket) {
         State state = new MemoryState(
                 new MemoryStorage(simulation.node(addressOf(bucket)).currentImage()));
         Leftovers.Builder all = Leftovers.newBuilder();
@@ -150,6 +197,24 @@ final class ScriptedBuckets {
     void setDown(int bucket, boolean isDown) {
         down.set(bucket, isDown);
         needsRecovery |= isDown;
+    }
+
+    /** If present, it gets all requests, and decides what happens to them. */
+    Optional<Consumer<TxnSender.Exchange>> interceptor() {
+        return interceptor;
+    }
+
+    void setInterceptor(Optional<Consumer<TxnSender.Exchange>> newInterceptor) {
+        interceptor = newInterceptor;
+    }
+
+    /** How long it takes until a sender gets {@code NO_REPLY}. */
+    Duration giveUpTime() {
+        return giveUpTime;
+    }
+
+    void setGiveUpTime(Duration time) {
+        giveUpTime = time;
     }
 
     void noteMishap(Fate fate) {

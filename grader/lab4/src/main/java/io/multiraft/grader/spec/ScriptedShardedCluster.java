@@ -72,6 +72,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     private SortedMap<Long, List<Address>> groups;
     private boolean configServersAreDown;
+    private boolean queriesAreOutdated;
 
     /** When the last query of the client ended; {@code Long.MAX_VALUE} while one is in progress. */
     private long lastQueryEndMicros;
@@ -268,6 +269,14 @@ final class ScriptedShardedCluster implements ScriptedCluster {
                     groups.get(lastGid).get(0)));
         }
         List<Long> gids = new ArrayList<>(groups.keySet());
+        if (change instanceof ClientStep.OutdatedQueries) {
+            recover();
+            queriesAreOutdated = true;
+            long version = addVersion(latest().buckets().stream()
+                    .map(gid -> new Pick(gids.indexOf(gid) + 1).from(gids))
+                    .toList());
+            return Optional.of(Text.of("shard-spec.outdated-queries", version, version - 1));
+        }
         gids.add(Config.UNASSIGNED);
         ClientStep.MoveBucket move = (ClientStep.MoveBucket) change;
         int bucket = bucketCount <= MAX_EVENLY_USED_BUCKETS || usedBuckets.isEmpty()
@@ -286,6 +295,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     @Override
     public void recover() {
         configServersAreDown = false;
+        queriesAreOutdated = false;
         assignAllBuckets();
     }
 
@@ -343,7 +353,8 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         }
 
         private ConfigResult find(long version) {
-            long position = version < 0 ? history.size() - 1 : version;
+            boolean isOutdated = queriesAreOutdated && latestReceived().equals(Optional.of(latest()));
+            long position = version < 0 ? history.size() - (isOutdated ? 2 : 1) : version;
             if (position >= history.size()) {
                 return new ConfigResult.NoSuchVersion();
             }

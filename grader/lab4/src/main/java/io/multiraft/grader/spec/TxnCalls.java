@@ -95,10 +95,11 @@ final class TxnCalls {
         return client;
     }
 
-    void begin(Transaction transaction, Mishap mishap, int limitBytes, Consumer<Text> story) {
+    /** Returns the client that executes {@code transaction}. */
+    TxnSender begin(Transaction transaction, Mishap mishap, int limitBytes, Consumer<Text> story) {
         Call call = newCall(transaction);
         call.limitBytes = limitBytes;
-        call.isEventful = !mishap.equals(Mishap.NONE);
+        call.isEventful = !mishap.equals(Mishap.NONE) || buckets.interceptor().isPresent();
         call.client.expect(mishap);
         story.accept(Text.of("txn.begins", call.client.node.address(), call.name, TxnText.of(transaction)));
         int index = history.recordCall(clients.indexOf(call.client) + 1, transaction, call.startMicros);
@@ -114,6 +115,7 @@ final class TxnCalls {
                     history.recordReturn(index, result, simulation.nowMicros());
                     judge(call, result);
                 });
+        return call.client;
     }
 
     void begin(KvCommand command, Consumer<Text> story) {
@@ -131,8 +133,8 @@ final class TxnCalls {
         });
     }
 
-    private static void repeat(NodeContext context, KvCommand command, Consumer<KvResult> onResult) {
-        ScriptedBuckets.call(context, command, reply -> {
+    private void repeat(NodeContext context, KvCommand command, Consumer<KvResult> onResult) {
+        buckets.call(context, command, reply -> {
             switch (reply.getError()) {
                 case OK ->
                     onResult.accept(
@@ -251,7 +253,7 @@ final class TxnCalls {
                                 Property.PROTOCOL,
                                 () -> Text.of(
                                         "txn.uncommitted-stored",
-                                        ScriptedBuckets.addressOf(ScriptedBuckets.bucketOf(write.getKey())),
+                                        ScriptedBuckets.addressOf(buckets.bucketOf(write.getKey())),
                                         TxnText.of(List.of(write)),
                                         call.name)));
             }

@@ -19,6 +19,9 @@ public enum TxnProfile {
     /** 4G. */
     FAILURES;
 
+    /** The number of buckets, unless a test needs more. */
+    public static final int BUCKETS = 3;
+
     private static final List<Kind> KINDS = List.of(
             Kind.GET,
             Kind.GET,
@@ -60,6 +63,9 @@ public enum TxnProfile {
                 case 10 -> steps.add(new TxnStep.Outage(pick(random)));
                 default -> steps.add(new TxnStep.Recover(pick(random), mishap(random, 3, false)));
             }
+        }
+        if (hasRecovery() && random.chancePermille(300)) {
+            steps.add(0, new TxnStep.OneLeader());
         }
         return steps;
     }

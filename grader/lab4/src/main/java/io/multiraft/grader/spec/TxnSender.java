@@ -85,6 +85,12 @@ final class TxnSender implements Buckets {
         return hasCrashed;
     }
 
+    /** The client loses its coordinator. Its node is up again, so that requests in the network can still arrive. */
+    void restartClient() {
+        node.restart();
+        hasCrashed = true;
+    }
+
     boolean isHeld() {
         return !held.isEmpty() && !hasCrashed;
     }
@@ -94,6 +100,10 @@ final class TxnSender implements Buckets {
         List<Runnable> released = List.copyOf(held);
         held.clear();
         released.forEach(node::run);
+    }
+
+    boolean hasNews() {
+        return !news.isEmpty();
     }
 
     /** A sentence about the requests since the last call; empty if there is nothing new. */
@@ -106,7 +116,7 @@ final class TxnSender implements Buckets {
 
     @Override
     public int bucketOf(ByteString key) {
-        return ScriptedBuckets.bucketOf(key);
+        return buckets.bucketOf(key);
     }
 
     @Override
@@ -117,20 +127,26 @@ final class TxnSender implements Buckets {
     @Override
     public void send(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
         if (bucket < 0
-                || bucket >= ScriptedBuckets.COUNT
-                || TxnCommands.problemOf(request, bucket, ScriptedBuckets.COUNT, KvLimits.DEFAULT)
+                || bucket >= buckets.count
+                || TxnCommands.problemOf(request, bucket, buckets.count, KvLimits.DEFAULT)
                         .isPresent()) {
             throw CallbackFailure.of(Text.of("txn.invalid-request", FieldText.of(request), bucket));
         } else if (!hasCrashed) {
             requestCount++;
             boolean isHit = requestCount == mishap.request()
                     || (requestCount > mishap.request() && mishap.fate() == Fate.DELAYED);
-            new Exchange(bucket, request, onReply).begin(isHit ? mishap.fate() : Fate.DELIVERED);
+            Exchange exchange = new Exchange(bucket, request, onReply);
+            buckets.interceptor()
+                    .ifPresentOrElse(
+                            interceptor -> interceptor.accept(exchange),
+                            () -> exchange.begin(isHit ? mishap.fate() : Fate.DELIVERED));
         }
     }
 
-    private final class Exchange {
-        private final int bucket;
+    /** A request and its reply. What sends or completes it must run as an event of the sender. */
+    final class Exchange {
+        final TxnSender sender = TxnSender.this;
+        final int bucket;
         private final TxnRequest request;
         private final Consumer<TxnReply> onReply;
 
@@ -140,7 +156,12 @@ final class TxnSender implements Buckets {
             this.onReply = onReply;
         }
 
-        void begin(Fate fate) {
+        Text name() {
+            return Text.of(
+                    "txn.request", node.address(), TxnRequestText.nameOf(request), ScriptedBuckets.addressOf(bucket));
+        }
+
+        private void begin(Fate fate) {
             if (fate != Fate.DELIVERED) {
                 buckets.noteMishap(fate);
                 tell(Text.of("txn.fate." + fate));
@@ -160,12 +181,17 @@ final class TxnSender implements Buckets {
                 }
                 case LATE -> {
                     giveUp();
-                    held.add(() -> call(reply -> tell(Text.of("txn.arrives-late", reply.getStatus()))));
+                    held.add(this::deliverLate);
                 }
             }
         }
 
-        private void deliver() {
+        /** Delivers a request for whose reply nobody waits any more. */
+        void deliverLate() {
+            call(reply -> tell(Text.of("txn.arrives-late", reply.getStatus())));
+        }
+
+        void deliver() {
             if (buckets.isDown(bucket)) {
                 giveUp();
             } else {
@@ -173,15 +199,15 @@ final class TxnSender implements Buckets {
             }
         }
 
-        private void call(Consumer<TxnReply> then) {
-            KvCommand command = TxnCommands.wrap(TxnCommands.keyIn(bucket, ScriptedBuckets.COUNT), request);
-            ScriptedBuckets.call(node.context(), command, reply -> then.accept(TxnCommands.replyIn(reply)));
+        void call(Consumer<TxnReply> then) {
+            KvCommand command = TxnCommands.wrap(TxnCommands.keyIn(bucket, buckets.count), request);
+            buckets.call(node.context(), command, reply -> then.accept(TxnCommands.replyIn(reply)));
         }
 
-        private void giveUp() {
+        void giveUp() {
             hasMissedReply = true;
             node.context()
-                    .setTimer("no-reply-" + buckets.newTimerNumber(), Duration.ofMillis(2), () -> complete(NO_REPLY));
+                    .setTimer("no-reply-" + buckets.newTimerNumber(), buckets.giveUpTime(), () -> complete(NO_REPLY));
         }
 
         private void complete(TxnReply reply) {

@@ -57,4 +57,10 @@ public sealed interface TxnStep {
 
     /** The deadline of all transactions passes. */
     record PassDeadline() implements TxnStep {}
+
+    /** Time passes, and each record that stays is recovered again and again. */
+    record PassMinutes(@Plain({"1", "2", "5"}) int minutes) implements TxnStep {}
+
+    /** From now on, one server recovers all buckets, as the leader of a group that owns them does. */
+    record OneLeader() implements TxnStep {}
 }

@@ -9,6 +9,7 @@ import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.spec.TxnModelTest;
 import io.multiraft.grader.spec.TxnProfile;
+import io.multiraft.grader.spec.TxnSearch;
 import io.multiraft.grader.spec.TxnStep;
 import io.multiraft.grader.spec.TxnStep.Fate;
 import io.multiraft.grader.spec.TxnStep.Mishap;
@@ -38,8 +39,13 @@ public final class TxnTrial extends Trial {
 
     /** Runs {@code steps} on three empty buckets; see {@link TxnModelTest} for what is checked. */
     public void run(List<? extends TxnStep> steps) {
+        run(TxnProfile.BUCKETS, steps);
+    }
+
+    /** Like {@link #run(List)}, with another number of buckets. */
+    public void run(int bucketCount, List<? extends TxnStep> steps) {
         execute(new RandomSteps<>(List.<TxnStep>copyOf(steps), () -> {
-            latest = new TxnModelTest(implementations(), profile(), seed());
+            latest = new TxnModelTest(implementations(), profile(), bucketCount, seed());
             return latest;
         }));
     }
@@ -61,6 +67,17 @@ public final class TxnTrial extends Trial {
         }
     }
 
+    /** Tries every placement of up to two disturbances; see {@link TxnSearch}. */
+    public void search(Transaction first, Transaction second) {
+        long runs = search(new TxnSearch(implementations(), profile(), seed(), first, second)::findFailure);
+        reportSearch(runs, TxnSearch.MAX_DISTURBANCES, TxnSearch.MAX_TURNS);
+    }
+
+    /** Lets the two overlap in every way, while each request in turn gets {@code NO_REPLY} and arrives at each later time. */
+    public void searchLateRequests(Transaction first, Transaction second) {
+        search(new TxnSearch(implementations(), profile(), seed(), first, second)::findHarmfulLateRequest);
+    }
+
     /** Runs random steps. */
     public void runRandomSteps() {
         requireStepWritten();
@@ -80,7 +97,7 @@ public final class TxnTrial extends Trial {
     private void requireStepWritten() {
         Transaction write = Transaction.EMPTY.put("d0", "1").put(profile() == TxnProfile.ONE_BUCKET ? "k0" : "d1", "1");
         try {
-            new TxnModelTest(implementations(), profile(), seed())
+            new TxnModelTest(implementations(), profile(), TxnProfile.BUCKETS, seed())
                     .execute(List.of(new TxnStep.Begin(
                             write, profile() == TxnProfile.FAILURES ? new Mishap(Fate.LAST, 2) : Mishap.NONE)));
         } catch (NodeFailure | Violation e) {

@@ -44,12 +44,15 @@ public final class SkeletonFolder {
         return modified;
     }
 
-    /** Writes {@code skeleton}. The caller must have checked that there are no {@link #modifiedFiles}. */
+    /** Writes {@code skeleton}, but keeps the {@link #modifiedFiles}. */
     public void write(Skeleton skeleton) {
         Path module = root.resolve(skeleton.module());
         StringBuilder hashes = new StringBuilder();
+        List<String> modified = modifiedFiles(skeleton);
         skeleton.files().forEach((name, text) -> {
-            FileAccess.write(module.resolve(name), text);
+            if (!modified.contains(root.relativize(module.resolve(name)).toString())) {
+                FileAccess.write(module.resolve(name), text);
+            }
             hashes.append(sha256(text)).append("  ").append(name).append('\n');
         });
         Path hashFile = module.resolve(HASHES);

@@ -55,6 +55,19 @@ class SkeletonTest {
     }
 
     @Test
+    void anEditedFileIsKeptWhileTheOthersGetALaterStep() throws IOException {
+        SkeletonFolder target = new SkeletonFolder(folder);
+        target.write(skeleton());
+        Files.writeString(folder.resolve(RAFT_NODE), "// mine");
+        target.write(Skeleton.upTo("1B", HOME, "lab1"));
+        assertThat(folder.resolve(RAFT_NODE)).hasContent("// mine");
+        assertThat(folder.resolve(RAFT_NODE).resolveSibling("Quorum.java"))
+                .content()
+                .doesNotContain("TodoException");
+        assertThat(target.modifiedFiles(skeleton())).containsExactly(RAFT_NODE);
+    }
+
+    @Test
     void filesWithoutRecordedHashesAreTreatedAsEdited() throws IOException {
         Path file = folder.resolve(RAFT_NODE);
         Files.createDirectories(file.getParent());

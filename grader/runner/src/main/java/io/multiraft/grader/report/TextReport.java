@@ -201,7 +201,16 @@ public final class TextReport {
         } else if (test.failure() != null && printedReasons.putIfAbsent(reasonKey(test), test.step()) == null) {
             printReason(test.failure());
         }
-        if (showsCoverage && !test.coverage().isEmpty()) {
+        Map<String, Long> counts = test.coverage();
+        if (test.status() == Status.PASSED && counts.containsKey("searchedRuns")) {
+            print(
+                    13,
+                    Text.of(
+                            "report.searched",
+                            counts.get("searchedRuns"),
+                            counts.get("searchedDisturbances"),
+                            counts.get("searchedTurns")));
+        } else if (showsCoverage && !test.coverage().isEmpty()) {
             print(13, Text.of("report.coverage", test.runs(), test.coverage()));
         }
     }

@@ -9,6 +9,7 @@ import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * Scenarios for log replication: which commands must be committed, which must not, and how many messages this takes.
@@ -309,6 +310,24 @@ final class Lab1ScenarioReplicationTests {
         cluster.healNetwork();
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
+        expectCommitAfterLoss(cluster, cluster::dropMessagesFrom, Text.of("raft-tests.last-requests-lost"));
+        expectCommitAfterLoss(cluster, cluster::dropMessagesTo, Text.of("raft-tests.last-replies-lost"));
+    }
+
+    /** The leader's messages about its last command are lost, and no later command makes up for them. */
+    private static void expectCommitAfterLoss(RaftCluster cluster, IntConsumer loseMessages, Text loss) {
+        int leader = cluster.awaitLeader();
+        long term = cluster.termLedBy(leader);
+        loseMessages.accept(leader);
+        long index = cluster.propose(leader).map(ProposedEntry::index).orElse(0L);
+        cluster.runMillis(60); // a leader may send entries only with its heartbeats
+        cluster.healNetwork();
+        cluster.require(
+                cluster.await(
+                        Duration.ofSeconds(10),
+                        () -> cluster.countApplied(index) == cluster.size() || cluster.highestTerm() > term),
+                Property.LIVENESS,
+                Text.of("raft-tests.no-commit-after-loss", loss, cluster.address(leader), index));
     }
 
     // ---- expectations ---------------------------------------------------------------------------------------------

@@ -32,6 +32,7 @@ import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Tests crashes of servers and groups while buckets move, and commands that are retried after their bucket has moved.
@@ -69,10 +70,15 @@ final class Lab4CrashTests {
         cluster.configServers().crashAll();
         cluster.group(2).crashAll();
         ServerGroup group = cluster.group(1);
-        for (int round = 0; round < 5; round++) {
+        for (int round = 0; round < 7; round++) {
             cluster.append(client, cluster.keyOf(cluster.bucketsOf(1).get(0)));
             long committed = group.commitIndex();
             group.crashAll();
+            if (round
+                    == 5) { // from now on, elections are so slow that the timers of the next leader fire while it is a
+                // candidate
+                IntStream.of(group.others()).forEach(node -> group.setDiskSyncTime(node, Duration.ofMillis(55)));
+            }
             cluster.runMillis(300);
             group.restartAll();
             cluster.runMillis(50); // after this time, the servers have reported what they read from their disks
@@ -82,6 +88,7 @@ final class Lab4CrashTests {
                     LIVENESS,
                     Text.of("shard-tests.old-entries-not-committed", committed, group.countApplied(committed)));
         }
+        IntStream.of(group.others()).forEach(node -> group.setDiskSyncTime(node, Duration.ofMillis(1)));
         cluster.configServers().restartAll();
         cluster.group(2).restartAll();
         cluster.expectAllWrites(client, Text.of("shard-tests.servers-running-again"));

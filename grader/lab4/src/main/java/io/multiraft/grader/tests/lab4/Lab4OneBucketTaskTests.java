@@ -3,13 +3,16 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.grader.tests.lab4.TxnScripts.HALF_OF_ALL_READS;
 import static io.multiraft.grader.tests.lab4.TxnScripts.MAX_VALUE;
+import static io.multiraft.grader.tests.lab4.TxnScripts.appendToEach;
 import static io.multiraft.grader.tests.lab4.TxnScripts.begin;
 import static io.multiraft.grader.tests.lab4.TxnScripts.bytes;
 import static io.multiraft.grader.tests.lab4.TxnScripts.exceeds;
 import static io.multiraft.grader.tests.lab4.TxnScripts.plain;
 import static io.multiraft.grader.tests.lab4.TxnScripts.txn;
+import static io.multiraft.grader.tests.lab4.TxnScripts.unusualKeys;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.spec.TxnStep;
 import io.multiraft.grader.spec.TxnStep.Fate;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.TxnTrial;
@@ -35,6 +38,7 @@ final class Lab4OneBucketTaskTests {
         trial.runInTurn(txn().put("d0", "1"), txn().delete("d0").append("d0", "2"));
         trial.runInTurn(txn().put("", "").append("d0", "").get("").get("d0"));
         trial.run(List.of(plain(Operation.PUT, "d0"), begin(txn().get("d0").append("d0", "2"))));
+        unusualKeys(0).forEach(keys -> trial.runInTurn(appendToEach(txn(), keys)));
     }
 
     @Order(2)
@@ -81,6 +85,18 @@ final class Lab4OneBucketTaskTests {
                 txn().append("d0", "1").get("d0").get("d0"),
                 large,
                 txn().get("d0").get("d0")));
+        // only the last value of a key is a new value, and what a condition or an append looks at is not a read
+        Transaction almostFull = txn().put("d0", bytes(MAX_VALUE - 3));
+        trial.runInTurn(
+                almostFull,
+                txn().append("d0", "1").append("d0", "2").append("d0", "3").get("d0"));
+        trial.runInTurn(
+                almostFull,
+                txn().expect("d0", bytes(MAX_VALUE - 3)).get("d0").delete("d0").append("d0", "1234"));
+        trial.runInTurn(
+                almostFull,
+                txn().append("d0", "123").put("k0", bytes(MAX_VALUE)),
+                txn().delete("d0").delete("k0").put("z0", "1"));
     }
 
     @Order(5)
@@ -89,5 +105,6 @@ final class Lab4OneBucketTaskTests {
         for (Fate fate : List.of(Fate.UNANSWERED, Fate.LOST, Fate.LATE)) {
             trial.atEachRequest(txn().append("d0", "1"), fate);
         }
+        trial.atEachRequest(txn().append("d0", "1"), Fate.DELAYED, new TxnStep.PassDeadline());
     }
 }

@@ -3,13 +3,18 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.grader.tests.lab4.TxnScripts.HALF_OF_ALL_READS;
 import static io.multiraft.grader.tests.lab4.TxnScripts.MAX_VALUE;
+import static io.multiraft.grader.tests.lab4.TxnScripts.appendToEach;
 import static io.multiraft.grader.tests.lab4.TxnScripts.begin;
 import static io.multiraft.grader.tests.lab4.TxnScripts.bytes;
 import static io.multiraft.grader.tests.lab4.TxnScripts.exceeds;
 import static io.multiraft.grader.tests.lab4.TxnScripts.plain;
 import static io.multiraft.grader.tests.lab4.TxnScripts.restart;
+import static io.multiraft.grader.tests.lab4.TxnScripts.resume;
 import static io.multiraft.grader.tests.lab4.TxnScripts.txn;
+import static io.multiraft.grader.tests.lab4.TxnScripts.unusualKeys;
+import static io.multiraft.grader.tests.lab4.TxnScripts.widest;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.spec.TxnStep;
 import io.multiraft.grader.spec.TxnStep.Fate;
 import io.multiraft.grader.tests.Graded;
@@ -70,10 +75,19 @@ final class Lab4TwoPhaseTaskTests {
                 large,
                 txn().put("k1", bytes(MAX_VALUE - 1)),
                 txn().put("d0", "1").append("d1", "").append("k1", "1"));
+        trial.runInTurn(
+                txn().put("d1", bytes(MAX_VALUE - 3)),
+                WRITES_BOTH.append("d1", "2").append("d1", "3").get("d1"));
+        // the limit of new values holds for each bucket, not for their sum
+        Transaction twoLarge = txn().append("d1", "").put("k1", bytes(MAX_VALUE));
+        trial.run(exceeds(
+                Transaction.MAX_WRITTEN_BYTES,
+                appendToEach(twoLarge.put("d0", "1"), unusualKeys(1).get(1)),
+                large));
     }
 
     @Order(4)
-    @Graded(step = "4F", points = 3, rules = "4F.2 4F.3")
+    @Graded(step = "4F", points = 2, rules = "4F.2 4F.3")
     void overlappingTransactionsAreSerializable(TxnTrial trial) {
         trial.atEachRequest(WRITES_BOTH, Fate.DELAYED, begin(txn().get("d0").get("d1")));
         trial.atEachRequest(
@@ -120,7 +134,7 @@ final class Lab4TwoPhaseTaskTests {
     }
 
     @Order(6)
-    @Graded(step = "4F", points = 2, rules = "4F.4")
+    @Graded(step = "4F", points = 1, rules = "4F.4")
     void transactionsNeverWaitForEachOtherInACycle(TxnTrial trial) {
         for (int request = 1; request <= 3; request++) {
             trial.atEachRequest(
@@ -130,6 +144,11 @@ final class Lab4TwoPhaseTaskTests {
                     Fate.DELAYED,
                     begin(txn().append("d1", "B").append("d2", "B"), Fate.DELAYED, request),
                     begin(txn().append("d2", "C").append("d0", "C"), Fate.DELAYED, request));
+            // with different primaries, two attempts can get the locks of the other buckets in opposite orders
+            trial.atEachRequest(
+                    txn().append("k0", "A").append("d1", "A").append("d2", "A"),
+                    Fate.DELAYED,
+                    begin(txn().append("d1", "B").append("d2", "B"), Fate.DELAYED, request));
         }
     }
 
@@ -139,12 +158,80 @@ final class Lab4TwoPhaseTaskTests {
         TxnStep holder = begin(txn().append("d1", "A").append("d2", "A"), Fate.DELAYED, 3);
         trial.run(List.of(holder, begin(txn().append("d0", "B").append("d1", "B")), new TxnStep.PassDeadline()));
         trial.run(List.of(holder, begin(txn().append("d1", "B")), new TxnStep.PassDeadline()));
+        // a bucket after the locked one is free, and what has been read before a pause counts only once
+        Transaction around = txn().get("k0").append("d1", "B").get("d2").append("d2", "B");
+        TxnStep inTheMiddle = begin(WRITES_BOTH, Fate.DELAYED, 3);
+        trial.run(List.of(inTheMiddle, begin(around), new TxnStep.PassDeadline()));
+        trial.run(List.of(begin(txn().put("k0", bytes(MAX_VALUE))), inTheMiddle, begin(around)));
     }
 
     @Order(8)
-    @Graded(step = "4F", points = 2, rules = "4F.7")
+    @Graded(step = "4F", points = 1, rules = "4F.7")
     void aPreparedTransactionSurvivesAChangeOfServers(TxnTrial trial) {
         trial.atEachRequest(WRITES_BOTH, Fate.DELAYED, restart(0), restart(1));
         trial.atEachRequest(READS_FIRST, Fate.DELAYED, restart(0), restart(1), begin(READS_SECOND));
+        for (int request = 3; request <= 4; request++) {
+            trial.run(List.of(
+                    begin(txn().put("d0", bytes(MAX_VALUE - 1))),
+                    begin(txn().put("d1", bytes(MAX_VALUE - 1))),
+                    begin(WRITES_BOTH.put("k1", bytes(MAX_VALUE)), Fate.DELAYED, request),
+                    restart(0),
+                    restart(1)));
+            trial.run(List.of(
+                    begin(WRITES_BOTH),
+                    begin(txn().delete("d0").delete("d1").put("k1", ""), Fate.DELAYED, request),
+                    restart(0),
+                    restart(1)));
+        }
+    }
+
+    @Order(9)
+    @Graded(step = "4F", points = 1, rules = "4F.2 4F.3")
+    void aReaderDoesNotTakeTheLockOfAnother(TxnTrial trial) {
+        Transaction readsBoth = txn().get("d0").get("d1");
+        for (Transaction other : List.of(
+                readsBoth,
+                txn().expectMissing("d0").get("d2"),
+                txn().get("d0").expect("d2", "0"),
+                txn().get("d0"),
+                readsBoth.append("d0", "B").append("d1", "B"))) {
+            trial.atEachRequest(readsBoth, Fate.DELAYED, begin(other), begin(WRITES_BOTH));
+            // this time, the earlier of the two ends first
+            trial.atEachRequest(other, Fate.DELAYED, begin(readsBoth, Fate.DELAYED, 2), resume(), begin(WRITES_BOTH));
+        }
+        trial.atEachRequest(
+                txn().get("d1").put("d2", "A"),
+                Fate.DELAYED,
+                begin(readsBoth),
+                begin(txn().put("d1", "B").get("d2")));
+    }
+
+    @Order(10)
+    @Graded(step = "4F", points = 1, rules = "4F.1 4F.6")
+    void aTransactionCanHaveAnyKeysAndManyOfThem(TxnTrial trial) {
+        for (int bucket = 0; bucket < 2; bucket++) {
+            for (List<ByteString> keys : unusualKeys(bucket)) {
+                Transaction unusual = appendToEach(txn().put("d" + (1 - bucket), "A"), keys);
+                trial.run(List.of(
+                        begin(unusual, Fate.DELAYED, 3),
+                        restart(bucket),
+                        begin(appendToEach(txn().put("d2", "B").get("d2"), keys))));
+                trial.runInTurn(unusual.expect("d2", "0"));
+            }
+        }
+        trial.runInTurn(widest());
+        trial.run(Transaction.MAX_OPERATIONS, List.of(begin(widest())));
+    }
+
+    @Order(11)
+    @Graded(step = "4F", points = 1, rules = "4F.1 4F.2 4F.4 4F.6 4F.7 4F.9")
+    void everyPlacementOfTwoDelaysOrRestartsIsSafe(TxnTrial trial) {
+        trial.search(WRITES_BOTH.append("d2", "A"), txn().get("d1").get("d2"));
+        trial.search(WRITES_BOTH.expect("d2", "0"), txn().get("d0").get("d1"));
+        trial.search(
+                txn().put("d0", "A").expect("d1", "0").put("d2", "A"),
+                txn().get("d0").get("d2"));
+        trial.search(
+                txn().get("d0").get("d1").get("d2"), txn().append("d1", "B").append("d2", "B"));
     }
 }

@@ -1,14 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.TxnProfile;
 import io.multiraft.grader.spec.TxnStep;
 import io.multiraft.grader.spec.TxnStep.Fate;
 import io.multiraft.grader.spec.TxnStep.Mishap;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.Key2BucketID;
 import io.multiraft.txn.Transaction;
+import io.multiraft.txn.layer.TxnCommands;
+import io.multiraft.txn.rpc.TxnOperation;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The words in which the tests of transactions are written. The digit in a key is its bucket. */
 final class TxnScripts {
@@ -69,5 +79,53 @@ final class TxnScripts {
 
     static List<TxnStep> exceeds(int limitBytes, Transaction transaction, Transaction... after) {
         return List.of(new TxnStep.Exceed(List.of(after), transaction, limitBytes));
+    }
+
+    static TxnStep minutes(int minutes) {
+        return new TxnStep.PassMinutes(minutes);
+    }
+
+    /**
+     * Keys that a text would confuse or split: all bytes, invalid UTF-8, equal hash codes, prefixes, and the longest keys.
+     * Each group of similar keys lies in {@code bucket}.
+     */
+    static List<List<ByteString>> unusualKeys(int bucket) {
+        String allBytes = IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
+        String longest = "k".repeat(KvLimits.DEFAULT.maxKeyBytes() - 4);
+        return Stream.of(
+                        List.of("a;b,c|d:e/f g", allBytes),
+                        List.of("\376", "\377"),
+                        List.of("Aa", "BB", "aa"),
+                        List.of("", " ", "\0"),
+                        List.of(longest + "1", longest + "2"))
+                .map(endings -> IntStream.range(100, 1_000)
+                        .mapToObj(prefix -> endings.stream()
+                                .map(ending -> ByteString.copyFrom(prefix + ending, StandardCharsets.ISO_8859_1))
+                                .toList())
+                        .filter(keys ->
+                                keys.stream().allMatch(key -> Key2BucketID.of(key, TxnProfile.BUCKETS) == bucket))
+                        .findFirst()
+                        .orElseThrow())
+                .toList();
+    }
+
+    /** Adds an append to each key. The values differ, and are no valid UTF-8. */
+    static Transaction appendToEach(Transaction start, List<ByteString> keys) {
+        Transaction all = start;
+        for (ByteString key : keys) {
+            ByteString value = ByteString.copyFrom(
+                    new byte[] {-1, 0, (byte) all.operations().size(), ';'});
+            all = all.with(TxnOperation.Kind.APPEND, key, Optional.of(value));
+        }
+        return all;
+    }
+
+    /** The transaction with the most buckets, for a store with {@link Transaction#MAX_OPERATIONS} buckets. */
+    static Transaction widest() {
+        return appendToEach(
+                txn(),
+                IntStream.range(0, Transaction.MAX_OPERATIONS)
+                        .mapToObj(bucket -> TxnCommands.keyIn(bucket, Transaction.MAX_OPERATIONS))
+                        .toList());
     }
 }

@@ -111,6 +111,17 @@ class HandoutPicturesTest {
     }
 
     @Test
+    void theReferenceCommitsTheTransferInThePicture() {
+        CompiledLayers code = new LayerCompiler(HOME)
+                .compile(
+                        ImplementationChoice.all("reference"),
+                        LabDescription.named("lab4").layers());
+        DrawnRun run = new DrawnRun(new Implementations(code), List.of("A", "g1", "g2", "B"));
+        assertThat(new TxnFailures(run).transferCommits()).isTrue();
+        assertThatFilesShow("commit", run.diagram::toSvg);
+    }
+
+    @Test
     void theHistoriesHaveTheVerdictsOfTheChecker() {
         assertThatFilesShow("histories", HistoriesPicture::toSvg);
     }

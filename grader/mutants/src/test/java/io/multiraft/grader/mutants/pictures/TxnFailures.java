@@ -57,6 +57,17 @@ final class TxnFailures {
         return isMoneyMissing();
     }
 
+    /** No failure, but one complete commit. */
+    boolean transferCommits() {
+        commitTransferAtPrimary();
+        run.phase("Client A may now report Committed. The other bucket follows.", "客户端 A 现在可以报告 Committed。另一个桶随后完成。");
+        send("g2", "y", TxnMessages.finish(ID, true));
+        run.showStates(this::lockIn, "g2");
+        run.phase("All buckets have finished, so the primary deletes the decision.", "所有桶都已完成，于是主桶删除这个决定。");
+        send("g1", "x", TxnMessages.forget(ID));
+        return read("g1", "x").equals("4") && read("g2", "y").equals("6");
+    }
+
     private void commitTransferAtPrimary() {
         List<Integer> buckets = List.of(bucketOf("x"), bucketOf("y"));
         run.phase("x and y are 5 each. Client A transfers 1 from x to y.", "x 和 y 都是 5。客户端 A 从 x 向 y 转账 1。");

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.TxnSearch.Action;
+import io.multiraft.grader.spec.TxnSearch.Disturbance;
+import io.multiraft.grader.spec.TxnSender.Exchange;
+import io.multiraft.grader.spec.TxnStep.Mishap;
+import io.multiraft.grader.text.Text;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One run of a {@link TxnSearch}. Unless its plan says otherwise, each turn delivers one request, and the sender that has
+ * begun last goes first. If no request waits, time passes and records are recovered. Requests that are held back arrive
+ * only after that, when the buckets have forgotten as much as they ever will.
+ */
+final class TxnSearchRun extends TxnExecution<Disturbance> {
+    /** A turn is far shorter than the pause of a client that meets a lock, so waiting takes few turns. */
+    private static final long TURN_MICROS = 100;
+
+    private static final NetworkModel NETWORK = new NetworkModel(10, 10, 0, 0, 0, 0);
+    private static final DiskModel DISK = new DiskModel(10, 10);
+
+    private final TxnSearch search;
+    private final List<Exchange> pending = new ArrayList<>();
+    private final List<Exchange> held = new ArrayList<>();
+
+    /** The held requests whose senders still wait for a reply. */
+    private final List<Exchange> awaited = new ArrayList<>();
+
+    /** The last one goes first. */
+    private final List<TxnSender> order = new ArrayList<>();
+
+    /** The buckets that have handled a request since their start. A restart of another one would change nothing. */
+    private final BitSet used = new BitSet();
+
+    private final List<Disturbance> laterDisturbances = new ArrayList<>();
+
+    /** The client of the second transaction, unless that has begun early. */
+    private Optional<TxnSender> undisturbed = Optional.empty();
+
+    private boolean hasSecondBegun;
+    private boolean hasTimePassed;
+    private int lastRecovered;
+
+    TxnSearchRun(TxnSearch search) {
+        super(new Simulation(search.seed(), NETWORK, DISK), search.code(), search.profile(), TxnProfile.BUCKETS);
+        this.search = search;
+    }
+
+    /** What could have happened after the last disturbance of the plan. */
+    List<Disturbance> laterDisturbances() {
+        return laterDisturbances;
+    }
+
+    @Override
+    void perform(List<Disturbance> plan) {
+        buckets.setInterceptor(Optional.of(pending::add));
+        buckets.setGiveUpTime(Duration.ZERO);
+        calls.begin(search.first(), Mishap.NONE, 0, this::record);
+        endTurn();
+        for (int turn = 0; turn < TxnSearch.MAX_TURNS && !isOver(); turn++) {
+            List<Disturbance> possible = disturbancesIn(turn);
+            laterDisturbances.addAll(possible);
+            possible.stream().filter(plan::contains).findFirst().ifPresentOrElse(this::follow, this::proceed);
+            endTurn();
+        }
+        buckets.setInterceptor(Optional.empty());
+        List.copyOf(held).forEach(this::release);
+        List.copyOf(pending).forEach(this::deliver);
+        pass(STEP_MICROS);
+    }
+
+    @Override
+    void audit(List<ByteString> keys) {} // the second transaction takes its place
+
+    private void endTurn() {
+        simulation.runUntil(simulation.nowMicros() + TURN_MICROS);
+    }
+
+    private boolean isOver() {
+        return hasSecondBegun
+                && pending.isEmpty()
+                && held.isEmpty()
+                && calls.waitingCount() == 0
+                && recoverable().findAny().isEmpty();
+    }
+
+    /** As in the real system, the requests of a sender to one bucket keep their order until the sender gives up. */
+    private Optional<Exchange> next() {
+        return pending.stream()
+                .filter(request -> awaited.stream()
+                        .noneMatch(earlier -> earlier.sender == request.sender && earlier.bucket == request.bucket))
+                .min(Comparator.comparingInt(request -> -order.lastIndexOf(request.sender)));
+    }
+
+    private Stream<Integer> recoverable() {
+        return buckets.numbers()
+                .filter(bucket ->
+                        profile.hasRecovery() && !buckets.records(bucket).isEmpty());
+    }
+
+    private List<Disturbance> disturbancesIn(int turn) {
+        List<Disturbance> possible = new ArrayList<>();
+        Consumer<Action> add = action -> possible.add(new Disturbance(turn, action, 0));
+        if (!hasSecondBegun && turn > 0) {
+            add.accept(Action.BEGIN_SECOND);
+        }
+        IntStream.range(0, held.size())
+                .forEach(position -> possible.add(new Disturbance(turn, Action.RELEASE, position)));
+        if (undisturbed.isPresent() && undisturbed.equals(next().map(request -> request.sender))) {
+            return possible;
+        }
+        recoverable().forEach(bucket -> possible.add(new Disturbance(turn, Action.RECOVER, bucket)));
+        next().ifPresent(request -> {
+            add.accept(Action.HOLD);
+            if (used.get(request.bucket)) {
+                add.accept(Action.RESTART_RECEIVER);
+            }
+            if (profile.hasRecovery()) {
+                Stream.of(Action.RESTART_SENDER, Action.LOSE_REQUEST, Action.LOSE_REPLY, Action.HOLD_BEYOND_TIMEOUT)
+                        .forEach(add);
+            }
+        });
+        return possible;
+    }
+
+    // ---- without a disturbance ------------------------------------------------------------------------------------
+
+    private void proceed() {
+        Optional<Exchange> request = next();
+        if (request.isEmpty() && !hasSecondBegun) {
+            hasSecondBegun = true;
+            optionally("second", () -> undisturbed = Optional.of(beginSecond()));
+            return;
+        } else if (request.isEmpty() && !hasTimePassed) {
+            hasTimePassed = true;
+            pass(RECOVERY_MICROS);
+            request = next();
+        }
+        request.ifPresentOrElse(this::deliver, this::recoverOrRelease);
+    }
+
+    /** The buckets take turns in descending order, because the recovery of the primary would finish all others. */
+    private void recoverOrRelease() {
+        hasTimePassed = false;
+        recoverable()
+                .filter(bucket -> awaited.stream().noneMatch(request -> request.sender == buckets.leaderOf(bucket)))
+                .max(Comparator.comparingInt(bucket -> Math.floorMod(bucket - lastRecovered, buckets.count)))
+                .ifPresentOrElse(this::recover, () -> held.stream().findFirst().ifPresent(this::release));
+    }
+
+    private TxnSender beginSecond() {
+        tellNews();
+        hasSecondBegun = true;
+        TxnSender client = calls.begin(search.second(), Mishap.NONE, 0, this::record);
+        order.add(client);
+        return client;
+    }
+
+    private void deliver(Exchange request) {
+        if (senders().anyMatch(other -> other != request.sender && other.hasNews())) {
+            tellNews();
+        }
+        pending.remove(request);
+        used.set(request.bucket);
+        request.sender.node.run(request::deliver);
+    }
+
+    private void recover(int bucket) {
+        tellNews();
+        lastRecovered = bucket;
+        order.add(buckets.leaderOf(bucket));
+        recover(bucket, buckets.records(bucket), true, Mishap.NONE);
+    }
+
+    private void release(Exchange request) {
+        tellNews();
+        record(Text.of("txn.search.arrives", request.name()));
+        held.remove(request);
+        used.set(request.bucket);
+        order.add(request.sender);
+        request.sender.node.run(awaited.remove(request) ? request::deliver : request::deliverLate);
+    }
+
+    // ---- with a disturbance ---------------------------------------------------------------------------------------
+
+    private void follow(Disturbance disturbance) {
+        laterDisturbances.clear();
+        tellNews();
+        switch (disturbance.action()) {
+            case BEGIN_SECOND -> beginSecond();
+            case RELEASE -> release(held.get(disturbance.target()));
+            case RECOVER -> recover(disturbance.target());
+            case RESTART_SENDER -> crash(next().orElseThrow().sender);
+            case RESTART_RECEIVER -> crash(buckets.leaderOf(next().orElseThrow().bucket));
+            case HOLD -> {
+                Exchange request = take("txn.search.held");
+                held.add(request);
+                awaited.add(request);
+            }
+            case LOSE_REQUEST -> giveUp(take("txn.search.lost"));
+            case LOSE_REPLY -> {
+                Exchange request = take("txn.search.unanswered");
+                used.set(request.bucket);
+                request.sender.node.run(() -> request.call(reply -> request.giveUp()));
+            }
+            case HOLD_BEYOND_TIMEOUT -> {
+                Exchange request = take("txn.search.held");
+                held.add(request);
+                giveUp(request);
+            }
+        }
+    }
+
+    private Exchange take(String sentence) {
+        Exchange request = next().orElseThrow();
+        pending.remove(request);
+        record(Text.of(sentence, request.name()));
+        return request;
+    }
+
+    private static void giveUp(Exchange request) {
+        request.sender.node.run(request::giveUp);
+    }
+
+    private void crash(TxnSender sender) {
+        pending.removeIf(request -> request.sender == sender);
+        awaited.removeIf(request -> request.sender == sender);
+        if (buckets.leaders().contains(sender)) {
+            used.clear(buckets.leaders().indexOf(sender));
+            restart(sender);
+        } else {
+            record(Text.of("txn.search.crashes", sender.node.address()));
+            sender.restartClient();
+        }
+    }
+}
