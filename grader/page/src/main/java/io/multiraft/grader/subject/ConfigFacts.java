@@ -8,6 +8,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
+import io.multiraft.config.rpc.Group;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.ShownState;
 import io.multiraft.grader.text.Text;
@@ -68,8 +69,8 @@ final class ConfigFacts {
 
     static String nameOf(ConfigCommand command) {
         return switch (command.getCommandCase()) {
-            case JOIN -> "join " + groups(Lists.transform(command.getJoin().getGroupsList(), group -> group.getGid()));
-            case LEAVE -> "leave " + groups(command.getLeave().getGidsList());
+            case JOIN -> "join " + groups(command.getJoin().getGroupsList());
+            case LEAVE -> "leave " + gids(command.getLeave().getGidsList());
             case MOVE ->
                 Text.format(
                         "page.ui.move",
@@ -83,7 +84,11 @@ final class ConfigFacts {
         };
     }
 
-    private static String groups(List<Long> gids) {
+    static String groups(List<Group> groups) {
+        return gids(Lists.transform(groups, Group::getGid));
+    }
+
+    private static String gids(List<Long> gids) {
         return Ascii.truncate(gids.stream().map(gid -> "g" + gid).collect(Collectors.joining(" ")), 60, "…");
     }
 }

@@ -233,7 +233,10 @@ public final class MessageLabels {
         String topic = command.hasQuery() ? "query" : "command";
         if (reply.getErrorValue() == 0) {
             return command.hasQuery()
-                    ? Label.of(topic, names.command(reply.getConfig()), "")
+                    ? Label.of(
+                            topic,
+                            names.command(reply.getConfig()),
+                            ConfigFacts.groups(reply.getConfig().getGroupsList()))
                     : Label.of(topic, "OK", Text.format("result.version", reply.getVersion()));
         }
         return reply.getMessage().isEmpty()

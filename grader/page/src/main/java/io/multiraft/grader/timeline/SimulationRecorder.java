@@ -239,7 +239,12 @@ final class SimulationRecorder implements RunRecorder {
     private void recordStateSoFar(SimNode node) {
         int lane = lane(node.address());
         Event event = events.get(events.lastOf(lane).orElseThrow());
-        nodeStates.get(lane).scriptedRaft().ifPresent(raft -> raft.update(event));
+        NodeState state = nodeStates.get(lane);
+        state.scriptedRaft().ifPresent(raft -> raft.update(event));
+        if (event.hasMark("apply") && simulation.eventCount() >= detailsFromEvent) {
+            state.readFacts(event, List.of());
+            state.addChangedState(event);
+        }
         variables.record(event, variablesOf(node));
     }
 

@@ -13,6 +13,7 @@ import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.WriteBatch;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -120,7 +121,15 @@ final class StorageDescription {
     }
 
     private static String key(ByteString key) {
-        return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(key);
+        return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(withoutRandomPart(key));
+    }
+
+    /** The names of locks and records contain random letters, which only keep them apart from the keys of clients. */
+    private static ByteString withoutRandomPart(ByteString key) {
+        String name = key.toString(StandardCharsets.ISO_8859_1);
+        return name.contains("\0txn/")
+                ? ByteString.copyFrom(name.replaceFirst("\0txn/\\w{16}", "txn"), StandardCharsets.ISO_8859_1)
+                : key;
     }
 
     private String value(ByteString value) {

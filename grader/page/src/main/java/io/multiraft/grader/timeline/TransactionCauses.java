@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Table;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
@@ -20,6 +21,7 @@ import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A wrong result of a transaction usually comes long after its cause. This class finds the requests that have discarded
@@ -64,6 +67,7 @@ final class TransactionCauses {
 
     // what has happened up to the request that is being examined, by the id of the attempt
     private final Table<Long, ByteString, List<TxnOperation>> prepared = HashBasedTable.create();
+    private final Map<Long, Integer> bucketCounts = new HashMap<>();
     private final Set<Long> committed = new HashSet<>();
     private final Set<Long> aborted = new HashSet<>();
 
@@ -95,7 +99,8 @@ final class TransactionCauses {
                 status));
     }
 
-    /** Marks the events that may have caused {@code finding}, and returns them. Call this once. */
+    /** Marks the events that may have caused {@code finding}, and returns them with the last requests of its
+     * transactions before them. Call this once. */
     List<Integer> mark(Finding finding) {
         Set<String> named = finding.valuesOf(Argument.Type.TEXT)
                 .map(Object::toString)
@@ -108,6 +113,7 @@ final class TransactionCauses {
                 .map(each -> each.request.getId())
                 .collect(Collectors.toSet());
         Map<Text, Integer> causes = new LinkedHashMap<>();
+        Map<Text, Integer> firstOutcome = new HashMap<>();
         for (Executed each : executed) {
             long id = each.request.getId();
             Optional.of(each)
@@ -117,10 +123,37 @@ final class TransactionCauses {
                     .or(() -> passedLock(each, matters))
                     .filter(any -> causes.size() < MAX_CAUSES)
                     .ifPresent(cause -> causes.putIfAbsent(cause, each.event));
+            if (firstOutcome.isEmpty() && named.size() > 1 && matters.test(id)) {
+                outcomeOf(each).ifPresent(outcome -> firstOutcome.put(outcome, each.event));
+            }
             apply(each);
         }
+        // if no request was out of order, a client may have reported something else than the buckets have done
+        causes.putAll(causes.isEmpty() ? firstOutcome : Map.of());
         causes.forEach((cause, event) -> events.get(event).mark("cause", cause.shown()));
-        return List.copyOf(causes.values());
+        Stream<Integer> earlier = causes.values().stream()
+                .limit(1)
+                .flatMap(first -> Lists.reverse(executed).stream()
+                        .filter(each -> each.event < first
+                                && each.status != TxnReply.Status.LOCKED
+                                && !named.isEmpty()
+                                && matters.test(each.request.getId()))
+                        .limit(MAX_CAUSES)
+                        .map(Executed::event));
+        return Stream.concat(earlier, causes.values().stream()).toList();
+    }
+
+    private Optional<Text> outcomeOf(Executed each) {
+        return Optional.of(preparedWrites(each))
+                .filter(writes -> !writes.isEmpty() && (each.commits() || each.aborts()))
+                .map(writes -> Text.of(
+                        each.commits() ? "page.cause.commits" : "page.cause.aborts", each.name, TxnText.of(writes)));
+    }
+
+    private List<TxnOperation> preparedWrites(Executed each) {
+        return prepared.row(each.request.getId()).getOrDefault(each.bucket, List.of()).stream()
+                .filter(TransactionCauses::writes)
+                .toList();
     }
 
     private void apply(Executed each) {
@@ -129,6 +162,7 @@ final class TransactionCauses {
             (each.commits() ? committed : aborted).add(id);
             prepared.remove(id, each.bucket);
         } else if (each.is(TxnRequest.Type.PREPARE) && each.status == TxnReply.Status.OK) {
+            bucketCounts.put(id, each.request.getBucketsCount());
             prepared.put(id, each.bucket, each.request.getOperationsList());
         }
     }
@@ -142,9 +176,7 @@ final class TransactionCauses {
         Event event = events.get(each.event);
         // the changes of an event with several entries may belong to another request
         Predicate<String> has = kind -> event.applied.size() <= 1 && event.hasMark(kind);
-        List<TxnOperation> writes = prepared.row(id).getOrDefault(each.bucket, List.of()).stream()
-                .filter(TransactionCauses::writes)
-                .toList();
+        List<TxnOperation> writes = preparedWrites(each);
         if (!writes.isEmpty() && everCommits && (each.aborts() || (each.commits() && has.test("discard")))) {
             return Optional.of(Text.of("page.cause.discards", each.name, TxnText.of(writes), names.attempt(id)));
         } else if (!writes.isEmpty() && each.is(TxnRequest.Type.FINISH) && each.commits() && !committed.contains(id)) {
@@ -165,6 +197,11 @@ final class TransactionCauses {
             return Optional.of(Text.of("page.cause.forgets", each.name));
         } else if (isStillNeeded && each.status == TxnReply.Status.ABORTED) {
             return Optional.of(Text.of("page.cause.denies-commit", each.name, names.attempt(id)));
+        } else if (each.commits()
+                && !committed.contains(id)
+                && !aborted.contains(id)
+                && prepared.row(id).size() < bucketCounts.getOrDefault(id, 0)) {
+            return Optional.of(Text.of("page.cause.unprepared", each.name));
         }
         boolean revives = each.status == TxnReply.Status.COMMITTED
                 || (each.is(TxnRequest.Type.PREPARE) && each.status == TxnReply.Status.OK);

@@ -153,7 +153,7 @@ export class Run {
       case 'timer':
         return say('timer', { name: event.name });
       case 'task':
-        if (event.marks && event.state) return '';
+        if ((event.marks && event.state) || (event.name === 'call' && this.outcome(index))) return '';
         return !this.showsSteps && this.events[index - 1]?.kind === 'step' ? this.events[index - 1].name : say('task', { name: event.name });
       case 'send': {
         const message = this.messages[this.sentIn.get(index)[0]];

@@ -31,7 +31,7 @@ class TransactionCausesTest {
             RUN b 0 get OK                                                                                         | [1]
             PREPARE a 1 get OK; PREPARE a 2 get OK                                                                 | [2]
             PREPARE a 1 put OK; FINISH b 1 commit OK                                                               | [2]
-            DECIDE a 1 commit COMMITTED; FORGET a 1 - OK; DECIDE a 1 abort ABORTED; FINISH b 1 abort OK            | [2, 3, 4]
+            DECIDE a 1 commit COMMITTED; FORGET a 1 - OK; DECIDE a 1 abort ABORTED; FINISH b 1 abort OK            | [1, 2, 3, 4]
             DECIDE a 1 abort ABORTED; FINISH b 1 abort OK; PREPARE a 1 put OK; DECIDE a 1 commit COMMITTED         | [2, 3, 4]
             """)
     void onlyRequestsThatEndangerAWriteAreCauses(String requests, String expected) {
@@ -42,6 +42,7 @@ class TransactionCausesTest {
             TxnRequest.Builder request = TxnRequest.newBuilder()
                     .setType(TxnRequest.Type.valueOf(words[0]))
                     .setId(Long.parseLong(words[2]))
+                    .addAllBuckets(List.of(0, 1))
                     .setCommit(words[3].equals("commit"));
             if (words[3].matches("put|get")) {
                 request.addOperationsBuilder()

@@ -3,6 +3,8 @@ package io.multiraft.grader.explore.session;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.explore.InvalidRunException;
@@ -249,7 +251,13 @@ public final class RunSession {
 
     /** Continues the test's run before its last event, and before a faulty message that only waits for a disk. */
     public RunView forkBeforeEnd() {
-        long event = Math.max(0, forkAt(AFTER_ALL_EVENTS).position().events() - 1);
+        RunView whole = forkAt(AFTER_ALL_EVENTS);
+        Position.End end = whole.position().end();
+        // the finding about a transaction can name the request that has caused it, long before the end
+        List<Long> causes = end.property() == Property.LINEARIZABILITY
+                ? List.copyOf(new Finding(end.property(), end.facts()).events())
+                : List.of();
+        long event = Math.max(0, Iterables.getFirst(causes, whole.position().events()) - 1);
         for (long back = 1; event > 0 && back <= MAX_EVENTS_BACK && failsByItself(event); back *= 2) {
             event = Math.max(0, event - back);
         }
