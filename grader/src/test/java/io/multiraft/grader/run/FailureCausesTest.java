@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
@@ -64,9 +65,7 @@ class FailureCausesTest {
         assertThat(outcome.lastRun().orElseThrow().transcript())
                 .map(Text::toString)
                 .contains("n1 is told to compact its log up to index 4.");
-        assertThat(outcome.facts().has("raft.last-compacted-entry"))
-                .as(outcome.message())
-                .isTrue();
+        assertThat(Hints.forFinding(outcome.finding(), "1D", "").id()).isEqualTo("hints-lab1.term-of-compacted-entry");
     }
 
     @Test
@@ -97,5 +96,20 @@ class FailureCausesTest {
         assertThat(timeline.path("events").toString())
                 .containsSubsequence("serves buckets", "put k v and get k arrive", "freezes buckets", "stores k = ");
         assertThat(timeline.path("lanes").findValuesAsText("name")).contains("cfg1");
+    }
+
+    @Test
+    void aBrokenTransactionIsMarkedWhereItsWriteIsDiscarded() {
+        JsonNode timeline = timelineOf(
+                "everyPlacementOfTwoDisturbancesInTwoBucketsIsSafe",
+                studentsCode(Layer.SHARD, Map.of("record.get().getCommitted()", "false")));
+
+        assertThat(timeline.findValuesAsText("text"))
+                .as(outcome.message())
+                .contains(
+                        "DECIDE T1 abort is answered with ABORTED, although T1 has committed",
+                        "lock of T1: put d1 \"A\"")
+                .anyMatch(text -> text.startsWith("FINISH T1 abort discards append d1"));
+        assertThat(outcome.lastRun().orElseThrow().transcript().toString()).contains("FINISH T1 abort");
     }
 }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 public final class TxnRequestText {
     private TxnRequestText() {}
 
-    /** For example {@code DECIDE(1,commit)}; the number is the id of the attempt. */
-    public static String nameOf(TxnRequest request) {
+    /** In a trace, for example {@code DECIDE(1,commit)}; the number is the id of the attempt. */
+    private static String nameOf(TxnRequest request) {
         String id = request.getId() > 99_999 ? "…" + request.getId() % 10_000 : Long.toString(request.getId());
         return request.getType()
                 + switch (request.getType()) {

@@ -14,6 +14,7 @@ import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -32,6 +33,7 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.service.Application;
+import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,13 +185,11 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             List<Text> mistakes = new ArrayList<>();
             Application<KvCommand> application = new CachingStore(
                     setup.hasScopes() ? new ScopedStore(store, setup.scopes(), mistakes::add) : store, mistakes::add);
-            ServiceNode node = new ServiceNode(
-                    member,
-                    implementations.service().create(member.factory(), addresses, application, options),
-                    application,
-                    mistakes,
-                    this::nextCommandOfSameClient,
-                    simulation);
+            ReplicatedService service =
+                    implementations.service().create(member.factory(), addresses, application, options);
+            KvHarness.showStore(implementations, () -> service.state());
+            ServiceNode node =
+                    new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, simulation);
             nodes.put(member, node);
             return node;
         };

@@ -5,6 +5,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.ClientNode;
+import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.harness.StoreWrapper;
 import io.multiraft.grader.load.Implementations;
@@ -47,10 +48,11 @@ final class ScriptedBuckets {
 
     final Simulation simulation;
     final int count;
-    final TxnCauses causes = new TxnCauses();
+    final TxnCauses causes = new TxnCauses(this::nameOf);
 
     private final Implementations code;
     private final List<TxnSender> leaders = new ArrayList<>();
+    private final Map<Long, String> attempts = new HashMap<>();
     private final BitSet down = new BitSet();
 
     /** What the store of lab 2 has at present, and all that it has ever had after a request. */
@@ -111,6 +113,7 @@ final class ScriptedBuckets {
         TxnStore store =
                 new TxnStore(new ObservedStore(code.kvStore().create(KvLimits.DEFAULT)), () -> participant, key -> {});
         store.stateReplaced(state);
+        KvHarness.showStore(code, () -> state);
         services.handle(ShardKvServiceGrpc.getDoCommandMethod(), request -> {
             KvReply reply = ClientNode.decode(
                     KvReply.parser(), store.execute(request.getCommand(), state).reply());
@@ -231,8 +234,14 @@ final class ScriptedBuckets {
         return needsRecovery;
     }
 
-    long newId() {
-        return ++lastId;
+    /** The id of a new attempt, which stories and pages call {@code name}. */
+    long newId(String name) {
+        attempts.put(++lastId, name);
+        return lastId;
+    }
+
+    String nameOf(long id) {
+        return attempts.getOrDefault(id, "(" + id + ")");
     }
 
     long newTimerNumber() {

@@ -100,6 +100,7 @@ final class TxnCalls {
         Call call = newCall(transaction);
         call.limitBytes = limitBytes;
         call.isEventful = !mishap.equals(Mishap.NONE) || buckets.interceptor().isPresent();
+        call.client.beginTransaction(call.name);
         call.client.expect(mishap);
         story.accept(Text.of("txn.begins", call.client.node.address(), call.name, TxnText.of(transaction)));
         int index = history.recordCall(clients.indexOf(call.client) + 1, transaction, call.startMicros);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +35,11 @@ final class TxnCauses {
     }
 
     private final ListMultimap<Long, Handled> byAttempt = LinkedListMultimap.create();
+    private final LongFunction<String> nameOfAttempt;
+
+    TxnCauses(LongFunction<String> nameOfAttempt) {
+        this.nameOfAttempt = nameOfAttempt;
+    }
 
     /** Notes that {@code bucket} has handled {@code request} in this {@code event} of the simulation. */
     void observe(int bucket, TxnRequest request, TxnReply reply, long event) {
@@ -55,7 +61,7 @@ final class TxnCauses {
                 .orElse(found);
     }
 
-    private static Optional<Text> causeIn(List<Handled> attempt) {
+    private Optional<Text> causeIn(List<Handled> attempt) {
         return first(attempt, each -> each.is(Type.DECIDE, Status.COMMITTED))
                 .flatMap(commit -> discardIn(attempt).map(discard -> causeOf(attempt, commit, discard)));
     }
@@ -79,8 +85,8 @@ final class TxnCauses {
         return discards.values().stream().findFirst();
     }
 
-    private static Text causeOf(List<Handled> attempt, Handled commit, Handled discard) {
-        long id = commit.request().getId();
+    private Text causeOf(List<Handled> attempt, Handled commit, Handled discard) {
+        String id = nameOfAttempt.apply(commit.request().getId());
         List<Handled> atPrimary = attempt.stream()
                 .filter(each -> each.bucket() == commit.bucket())
                 .toList();

@@ -110,7 +110,8 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
         if (records.isEmpty() || buckets.isDown(bucket) || leader.isHeld()) {
             return false;
         } else if (isNew) {
-            Text ids = Text.list(records.stream().map(TxnRecord::getId).toList());
+            Text ids = Text.list(
+                    records.stream().map(each -> buckets.nameOf(each.getId())).toList());
             record(
                     buckets.haveOneLeader()
                             ? Text.of(
@@ -226,7 +227,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
             return Text.of(
                     "txn.record-remains",
                     ScriptedBuckets.addressOf(bucket),
-                    buckets.leftovers(bucket).getRecords(0).getId(),
+                    buckets.nameOf(buckets.leftovers(bucket).getRecords(0).getId()),
                     SECONDS_WITH_RECOVERY);
         });
     }

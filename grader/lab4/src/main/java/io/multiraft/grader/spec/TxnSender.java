@@ -44,6 +44,8 @@ final class TxnSender implements Buckets {
     private final Set<Text> told = new HashSet<>();
     private TxnCoordinator coordinator;
     private Mishap mishap = Mishap.NONE;
+    private String transaction = "T?";
+    private int attemptCount;
     private int requestCount;
     private boolean hasMissedReply;
     private boolean hasCrashed;
@@ -63,6 +65,12 @@ final class TxnSender implements Buckets {
 
     TxnCoordinator coordinator() {
         return coordinator;
+    }
+
+    /** The next attempts belong to the transaction with this name. */
+    void beginTransaction(String name) {
+        transaction = name;
+        attemptCount = 0;
     }
 
     /** Begins to count requests. */
@@ -121,7 +129,7 @@ final class TxnSender implements Buckets {
 
     @Override
     public long newId() {
-        return buckets.newId();
+        return buckets.newId(TxnRequestText.nameOfAttempt(transaction, attemptCount++));
     }
 
     @Override
@@ -158,7 +166,10 @@ final class TxnSender implements Buckets {
 
         Text name() {
             return Text.of(
-                    "txn.request", node.address(), TxnRequestText.nameOf(request), ScriptedBuckets.addressOf(bucket));
+                    "txn.request",
+                    node.address(),
+                    TxnRequestText.nameOf(request, buckets.nameOf(request.getId())),
+                    ScriptedBuckets.addressOf(bucket));
         }
 
         private void begin(Fate fate) {
@@ -216,8 +227,11 @@ final class TxnSender implements Buckets {
         }
 
         private void tell(Text outcome) {
-            Text exchange =
-                    Text.of("txn.exchange", TxnRequestText.nameOf(request), ScriptedBuckets.addressOf(bucket), outcome);
+            Text exchange = Text.of(
+                    "txn.exchange",
+                    TxnRequestText.nameOf(request, buckets.nameOf(request.getId())),
+                    ScriptedBuckets.addressOf(bucket),
+                    outcome);
             if (told.add(exchange)) {
                 news.add(exchange);
             }

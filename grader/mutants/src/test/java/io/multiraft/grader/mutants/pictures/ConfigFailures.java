@@ -33,12 +33,12 @@ final class ConfigFailures {
 
     boolean needlessMoves() {
         run.phase("Two groups share ten buckets.", "两个分组分担十个桶。");
-        execute("A", join(1));
-        execute("A", join(2));
+        execute("c1", join(1));
+        execute("c1", join(2));
         List<Long> before = latest().buckets();
         showBuckets(before, "g1", "g2");
         run.phase("Group 3 joins, and the buckets are dealt out in turn.", "分组 3 加入，所有桶被轮流重新分配。");
-        execute("A", join(3));
+        execute("c1", join(3));
         List<Long> after = latest().buckets();
         int[] moved = IntStream.range(0, BUCKETS)
                 .filter(bucket -> !before.get(bucket).equals(after.get(bucket)))
@@ -59,19 +59,19 @@ final class ConfigFailures {
         run.phase(
                 "Two Joins arrive together. For both, the leader computes the successor of version 0.",
                 "两条 Join 同时到达。Leader 两次都从版本 0 算出下一个版本。");
-        send("A", join(1));
-        execute("B", join(2));
+        send("c1", join(1));
+        execute("c2", join(2));
         run.phase("Group 1 is missing from the latest configuration.", "最新的配置中没有分组 1。");
         return !latest().groups().containsKey(1L);
     }
 
     boolean lostHistory() {
         run.phase("Two versions are created while group 1 is down.", "分组 1 宕机期间产生了两个版本。");
-        execute("A", join(1));
-        execute("A", join(2));
+        execute("c1", join(1));
+        execute("c1", join(2));
         run.phase("The config server restarts. It has stored only the latest version.", "配置服务器重启。它只存储了最新的版本。");
         run.crash("n1");
-        run.showStates(server -> List.of(new Words("down", "宕机")), "n1");
+        run.showStates(server -> List.of(new Words("crashed", "已崩溃")), "n1");
         run.restart("n1");
         run.timeOut("n1");
         run.phase("Group 1 cannot learn what it has missed.", "分组 1 无从得知自己错过了什么。");
@@ -89,7 +89,7 @@ final class ConfigFailures {
 
     private Config latest() {
         return ConfigEncoding.decode(
-                execute("A", ConfigCommands.query(ConfigCommands.LATEST)).getConfig());
+                execute("c1", ConfigCommands.query(ConfigCommands.LATEST)).getConfig());
     }
 
     private ScriptedPeer.Call send(String client, ConfigCommand command) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -14,10 +15,15 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.subject.Label;
+import io.multiraft.grader.subject.MessageLabels;
+import io.multiraft.grader.subject.RunNames;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.ForwardingNodeContext;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.port.NodeRuntime;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +50,8 @@ final class DrawnRun implements Observer {
     private final Simulation simulation = new Simulation(1, NetworkModel.IN_ORDER, new DiskModel(100, 101));
     private final Map<String, Runnable> electionTimers = new HashMap<>();
     private final Map<String, ScriptedPeer> clients = new HashMap<>();
+    private final RunNames names = new RunNames();
+    private final MessageLabels labels = new MessageLabels(names);
     private List<String> shownRpcs = List.of();
     private Consumer<Message> trigger = message -> {};
     private Runnable nextTask;
@@ -53,6 +61,10 @@ final class DrawnRun implements Observer {
         this.code = code;
         this.diagram = new SequenceDiagram(columns);
         simulation.addObserver(this);
+        // no picture has a second transaction
+        names.observe(
+                new Address("c1"),
+                new ClientEvent.Called(TxnRequest.newBuilder().setId(1).build()));
     }
 
     static List<Address> addresses(String... nodes) {
@@ -82,6 +94,7 @@ final class DrawnRun implements Observer {
     @Override
     public void onSend(Message message) {
         trigger.accept(message);
+        labels.observe(message);
         if (simulation.isScripted(message.from())
                 || simulation.isScripted(message.to())
                 || shownRpcs.contains(message.methodName())) {
@@ -89,8 +102,16 @@ final class DrawnRun implements Observer {
                     || (!simulation.isScripted(message.to())
                             && !simulation.node(message.to()).isUp());
             diagram.add(new SequenceDiagram.Arrow(
-                    message.from().text(), message.to().text(), MessageLabels.of(message), lost));
+                    message.from().text(), message.to().text(), Words.shown(() -> wordsOf(labels.of(message))), lost));
         }
+    }
+
+    /** The words of the pages. The sequence numbers of a script mean nothing, and most terms are beside the point. */
+    private static String wordsOf(Label label) {
+        boolean isEssential = label.refusal()
+                || label.title().equals("OK")
+                || List.of("vote", "transaction", "chunk", "query").contains(label.topic());
+        return isEssential ? label.words() : label.title();
     }
 
     <Q extends MessageLite> ScriptedPeer.Call send(
@@ -191,5 +212,12 @@ final class DrawnRun implements Observer {
             }
             super.cancelTimer(name);
         }
+    }
+
+    /** The value of a reply, or else its code. */
+    static String resultOf(KvReply reply) {
+        return reply.getValue().isEmpty()
+                ? reply.getError().name()
+                : reply.getValue().toStringUtf8();
     }
 }

@@ -52,20 +52,20 @@ class HandoutPicturesTest {
             raft("1E", "pv-24-sender-raises-term", RaftFailures::returningServerDeposesLeader),
             raft("1F", "lt-01-timeout-now-too-early", RaftFailures::transferToLaggingServer),
             raft("1G", "mc-01-two-changes-at-once", RaftFailures::disjointMajorities),
-            store("2A", "kl-01-follower-reads", "A n1 n2 B", StoreFailures::readFromFollower),
-            store("2B", "kd-07-compare-lt", "A n1 B", StoreFailures::repeatedPut),
-            store("2C", "ks-01-snapshot-omits-sessions", "A n1 n2", StoreFailures::snapshotWithoutSessions),
-            store("2D", "kl-02-leader-local-read", "A n1 n2 B", StoreFailures::readFromDeposedLeader),
+            store("2A", "kl-01-follower-reads", "c1 n1 n2 c2", StoreFailures::readFromFollower),
+            store("2B", "kd-07-compare-lt", "c1 n1 c2", StoreFailures::repeatedPut),
+            store("2C", "ks-01-snapshot-omits-sessions", "c1 n1 n2", StoreFailures::snapshotWithoutSessions),
+            store("2D", "kl-02-leader-local-read", "c1 n1 n2 c2", StoreFailures::readFromDeposedLeader),
             config("3A", "cs-02-round-robin-reassign", "g1 g2 g3", ConfigFailures::needlessMoves),
-            config("3B", "cs-16-compute-at-propose", "A n1 B", ConfigFailures::lostJoin),
-            config("3C", "cs-17-snapshot-drops-history", "A n1 g1", ConfigFailures::lostHistory),
-            shard("4A", "sb-10-trusts-client-config-version", "B g1 g2 A", ShardFailures::writeToWrongGroup),
-            shard("4B", "sm-13-bucket-sent-too-early", "A g1 g2 B", ShardFailures::writeLostInHandover),
-            shard("4C", "sm-20-no-partial-serving", "g1 g2 A", ShardFailures::oneBucketBlocksAll),
+            config("3B", "cs-16-compute-at-propose", "c1 n1 c2", ConfigFailures::lostJoin),
+            config("3C", "cs-17-snapshot-drops-history", "c1 n1 g1", ConfigFailures::lostHistory),
+            shard("4A", "sb-10-trusts-client-config-version", "c2 g1 g2 c1", ShardFailures::writeToWrongGroup),
+            shard("4B", "sm-13-bucket-sent-too-early", "c1 g1 g2 c2", ShardFailures::writeLostInHandover),
+            shard("4C", "sm-20-no-partial-serving", "g1 g2 c1", ShardFailures::oneBucketBlocksAll),
             shard("4D", "sg-56-deletion-scheduled-with-first-chunk", "g1 g2", ShardFailures::copyDeletedTooEarly),
-            txn("4E", "tx-01-failure-keeps-writes", "A g1 B", TxnFailures::failedTransactionWrites),
-            txn("4F", "tx-17-plain-get-ignores-locks", "A g1 g2 B", TxnFailures::halfOfATransferIsVisible),
-            txn("4G", "tx-40-bucket-aborts-alone", "A g1 g2 B", TxnFailures::halfOfATransferIsLost));
+            txn("4E", "tx-01-failure-keeps-writes", "c1 g1 c2", TxnFailures::failedTransactionWrites),
+            txn("4F", "tx-17-plain-get-ignores-locks", "c1 g1 g2 c2", TxnFailures::halfOfATransferIsVisible),
+            txn("4G", "tx-40-bucket-aborts-alone", "c1 g1 g2 c2", TxnFailures::halfOfATransferIsLost));
 
     private static Picture raft(String step, String mutant, Predicate<RaftFailures> script) {
         return new Picture(step, mutant, "n1 n2 n3", run -> script.test(new RaftFailures(run)));
@@ -116,9 +116,9 @@ class HandoutPicturesTest {
                 .compile(
                         ImplementationChoice.all("reference"),
                         LabDescription.named("lab4").layers());
-        DrawnRun run = new DrawnRun(new Implementations(code), List.of("A", "g1", "g2", "B"));
+        DrawnRun run = new DrawnRun(new Implementations(code), List.of("c1", "g1", "g2", "c2"));
         assertThat(new TxnFailures(run).transferCommits()).isTrue();
-        assertThatFilesShow("commit", run.diagram::toSvg);
+        assertThatFilesShow("commit", language -> run.diagram.toSvg(language, /* endsInFailure= */ false));
     }
 
     @Test

@@ -45,15 +45,15 @@ final class HistoriesPicture {
         String colour = isWrong ? Svg.RED : Svg.BLUE;
         svg.line(0, top, Svg.WIDTH, top, Svg.GREY);
         svg.caption(top, verdict.with(number).in(language), colour);
-        svg.text(LEFT - 8, top + 27, SequenceDiagram.titleOf("A").in(language), Svg.BLACK, "end");
-        svg.text(LEFT - 8, top + 27 + ROW_HEIGHT, SequenceDiagram.titleOf("B").in(language), Svg.BLACK, "end");
+        svg.text(LEFT - 8, top + 27, SequenceDiagram.titleOf("c1").in(language), Svg.BLACK, "end");
+        svg.text(LEFT - 8, top + 27 + ROW_HEIGHT, SequenceDiagram.titleOf("c2").in(language), Svg.BLACK, "end");
         for (var operation : history) {
             int x = LEFT + (int) operation.callTime();
             int y = top + 10 + operation.client() * ROW_HEIGHT;
             int width = (int) (operation.returnTime() - operation.callTime());
             String label = operation.output().orElseThrow() instanceof KvModel.Found found
-                    ? "Get(x) → " + found.value()
-                    : "Put(x, " + operation.input().value() + ")";
+                    ? "get x → \"" + found.value() + '"'
+                    : "put x " + operation.input().value();
             svg.box(x, y, width, 26, colour);
             svg.text(x + width / 2, y + 17, label, Svg.BLACK, "middle");
         }

@@ -234,7 +234,7 @@ final class RaftFailures {
             case CANDIDATE -> new Words("candidate, term %d", "候选人，任期 %d");
             case FOLLOWER -> new Words("follower, term %d", "Follower，任期 %d");
         };
-        return run.node(server).isUp() ? role.with(status.term()) : new Words("down", "宕机");
+        return run.node(server).isUp() ? role.with(status.term()) : new Words("crashed", "已崩溃");
     }
 
     /** The entries that the reference has stored; the picture shows the term of the last one. */

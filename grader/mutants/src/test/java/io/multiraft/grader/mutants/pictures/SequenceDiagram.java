@@ -26,7 +26,7 @@ final class SequenceDiagram {
     private final List<String> columns;
     private final List<Phase> phases = new ArrayList<>();
 
-    /** The columns are servers like {@code n1}, groups like {@code g1}, and clients like {@code A}. */
+    /** The columns are servers like {@code n1}, groups like {@code g1}, and clients like {@code c1}. */
     SequenceDiagram(List<String> columns) {
         this.columns = columns;
     }
@@ -44,11 +44,15 @@ final class SequenceDiagram {
     }
 
     String toSvg(Language language) {
+        return toSvg(language, /* endsInFailure= */ true);
+    }
+
+    String toSvg(Language language, boolean endsInFailure) {
         Svg content = new Svg();
         int y = HEADER_HEIGHT;
         for (int number = 1; number <= phases.size(); number++) {
             Phase phase = phases.get(number - 1);
-            boolean isFailure = number == phases.size();
+            boolean isFailure = endsInFailure && number == phases.size();
             String colour = isFailure ? Svg.RED : Svg.BLUE;
             content.line(0, y, Svg.WIDTH, y, Svg.GREY);
             int captionEnd =

@@ -44,22 +44,22 @@ final class ShardFailures {
     boolean writeToWrongGroup() {
         boot(ShardOptions.DEFAULT);
         run.phase(
-                "The bucket of x is to move to group 2, but only client A knows this yet.",
-                "x 所在的桶要迁到分组 2，但目前只有客户端 A 知道。");
+                "The bucket of x is to move to group 2, but only client c1 knows this yet.",
+                "x 所在的桶要迁到分组 2，但目前只有客户端 c1 知道。");
         run.cut("n1", "g1", "g2");
         long oldVersion = version;
         move("x", 2);
         showBucketOf("x");
         run.phase("Group 2 trusts the client.", "分组 2 相信了客户端。");
-        String put = execute("A", "g2", Operation.PUT, "x", "1");
+        String put = execute("c1", "g2", Operation.PUT, "x", "1");
         run.phase("The group that serves the bucket has no such key.", "为这个桶提供服务的分组没有这个键。");
         version = oldVersion;
-        return execute("B", "g1", Operation.GET, "x", "").equals("NO_SUCH_KEY") && put.equals("OK");
+        return execute("c2", "g1", Operation.GET, "x", "").equals("NO_SUCH_KEY") && put.equals("OK");
     }
 
     boolean writeLostInHandover() {
         boot(ShardOptions.DEFAULT);
-        execute("A", "g1", Operation.PUT, "x", "1");
+        execute("c1", "g1", Operation.PUT, "x", "1");
         run.phase(
                 "Group 2 gains the bucket of x. Group 1 does not know this yet, but sends the data.",
                 "分组 2 获得 x 所在的桶。分组 1 还不知道，却发出了数据。",
@@ -68,28 +68,28 @@ final class ShardFailures {
         move("x", 2);
         showBucketOf("x");
         run.phase("Group 1 accepts a write.", "分组 1 接受了一次写入。");
-        execute("A", "g1", Operation.PUT, "x", "2");
+        execute("c1", "g1", Operation.PUT, "x", "2");
         run.phase("The new owner never gets this write.", "新所有者永远得不到这次写入。");
         run.heal();
         run.pass(3_000);
-        return execute("B", "g2", Operation.GET, "x", "").equals("1");
+        return execute("c2", "g2", Operation.GET, "x", "").equals("1");
     }
 
     boolean oneBucketBlocksAll() {
         boot(ShardOptions.DEFAULT);
         run.phase("Group 2 serves the bucket of y.", "分组 2 为 y 所在的桶提供服务。");
-        execute("A", "g2", Operation.PUT, "y", "1");
+        execute("c1", "g2", Operation.PUT, "y", "1");
         run.phase("It gains another bucket from group 1, which is down.", "它从宕机的分组 1 获得另一个桶。", "Pull");
         run.crash("g1");
         move("x", 2);
         run.showStates(group -> statusOf(group, "x"), "g2");
         run.phase("y is unavailable, although its bucket does not move.", "y 所在的桶没有迁移，却不可用了。");
-        return execute("A", "g2", Operation.GET, "y", "").equals("WRONG_GROUP");
+        return execute("c1", "g2", Operation.GET, "y", "").equals("WRONG_GROUP");
     }
 
     boolean copyDeletedTooEarly() {
         boot(ShardOptions.DEFAULT.withChunkBytes(1));
-        execute("A", "g1", Operation.PUT, "x", "1");
+        execute("c1", "g1", Operation.PUT, "x", "1");
         run.phase(
                 "Group 2 installs the first chunk. Its request for the second one is lost.",
                 "分组 2 安装了第一个数据块。对第二个数据块的请求丢了。",
@@ -144,7 +144,7 @@ final class ShardFailures {
     }
 
     String execute(String client, String group, Operation operation, String key, String value) {
-        return MessageLabels.resultOf(execute(client, group, KvCommands.command(operation, key, value)));
+        return DrawnRun.resultOf(execute(client, group, KvCommands.command(operation, key, value)));
     }
 
     KvReply execute(String client, String group, KvCommand command) {

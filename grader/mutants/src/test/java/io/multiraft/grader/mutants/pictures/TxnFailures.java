@@ -25,8 +25,8 @@ final class TxnFailures {
         this.run = run;
         this.groups = new ShardFailures(run);
         groups.boot(ShardOptions.DEFAULT, run.code.transactions().around(run.code.shard()));
-        groups.execute("A", "g1", Operation.PUT, "x", "5");
-        groups.execute("A", "g2", Operation.PUT, "y", "5");
+        groups.execute("c1", "g1", Operation.PUT, "x", "5");
+        groups.execute("c1", "g2", Operation.PUT, "y", "5");
     }
 
     boolean failedTransactionWrites() {
@@ -47,7 +47,8 @@ final class TxnFailures {
     boolean halfOfATransferIsLost() {
         commitTransferAtPrimary();
         run.phase(
-                "Client A dies. Group 2 cannot reach group 1, and aborts on its own.", "客户端 A 崩溃。分组 2 联系不上分组 1，便自行中止。");
+                "Client c1 dies. Group 2 cannot reach group 1, and aborts on its own.",
+                "客户端 c1 崩溃。分组 2 联系不上分组 1，便自行中止。");
         run.cut("g1", "g2");
         run.pass(5_000);
         run.showStates(this::lockIn, "g2");
@@ -60,7 +61,7 @@ final class TxnFailures {
     /** No failure, but one complete commit. */
     boolean transferCommits() {
         commitTransferAtPrimary();
-        run.phase("Client A may now report Committed. The other bucket follows.", "客户端 A 现在可以报告 Committed。另一个桶随后完成。");
+        run.phase("Client c1 may now report Committed. The other bucket follows.", "客户端 c1 现在可以报告 Committed。另一个桶随后完成。");
         send("g2", "y", TxnMessages.finish(ID, true));
         run.showStates(this::lockIn, "g2");
         run.phase("All buckets have finished, so the primary deletes the decision.", "所有桶都已完成，于是主桶删除这个决定。");
@@ -70,7 +71,7 @@ final class TxnFailures {
 
     private void commitTransferAtPrimary() {
         List<Integer> buckets = List.of(bucketOf("x"), bucketOf("y"));
-        run.phase("x and y are 5 each. Client A transfers 1 from x to y.", "x 和 y 都是 5。客户端 A 从 x 向 y 转账 1。");
+        run.phase("x and y are 5 each. Client c1 transfers 1 from x to y.", "x 和 y 都是 5。客户端 c1 从 x 向 y 转账 1。");
         send("g1", "x", TxnMessages.prepare(ID, buckets, EMPTY.put("x", "4").operations()));
         send("g2", "y", TxnMessages.prepare(ID, buckets, EMPTY.put("y", "6").operations()));
         run.phase("The bucket of x commits.", "x 所在的桶提交了。");
@@ -90,10 +91,10 @@ final class TxnFailures {
     }
 
     private String read(String group, String key) {
-        return groups.execute("B", group, Operation.GET, key, "");
+        return groups.execute("c2", group, Operation.GET, key, "");
     }
 
     private void send(String group, String key, TxnRequest request) {
-        groups.execute("A", group, TxnCommands.wrap(Keys.ofText(key), request));
+        groups.execute("c1", group, TxnCommands.wrap(Keys.ofText(key), request));
     }
 }
