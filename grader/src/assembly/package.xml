@@ -54,6 +54,9 @@
         <include>grader/host/src/main/**</include>
         <include>grader/points.properties</include>
         <include>grader/puzzles/**</include>
+        <include>grader/lab?/src/test/mutants/**</include>
+        <include>grader/lab?/src/test/variants/**</include>
+        <!-- where an instructor may have added patches to an earlier release -->
         <include>grader/src/test/mutants/**</include>
         <include>grader/src/test/variants/**</include>
       </includes>

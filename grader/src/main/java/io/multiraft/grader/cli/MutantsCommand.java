@@ -18,6 +18,7 @@ import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
 import io.multiraft.grader.mutants.WrittenPage;
+import io.multiraft.grader.mutants.generated.Classification;
 import io.multiraft.grader.mutants.generated.GeneratedMutants;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
@@ -95,7 +96,7 @@ final class MutantsCommand extends Subcommand {
         } else if (part != null) {
             throw new IllegalArgumentException("--part needs --generated");
         }
-        List<PatchRepository.Entry> entries = new PatchRepository(patchFolder()).select(targets);
+        List<PatchRepository.Entry> entries = patchesIn(folder, variants).select(targets);
         if (list) {
             return listPatches(entries);
         }
@@ -119,7 +120,7 @@ final class MutantsCommand extends Subcommand {
         long startNanos = System.nanoTime();
         GeneratedMutants mutants = new GeneratedMutants(
                 LabHome.path(),
-                folder != null ? folder : LabHome.path().resolve("grader/src/test/generated"),
+                folder != null ? folder : LabHome.path().resolve(Classification.EARLIER_FOLDER),
                 targets,
                 part == null ? new Part(1, 1) : Part.parse(part));
         if (list) {
@@ -134,10 +135,12 @@ final class MutantsCommand extends Subcommand {
         }
     }
 
-    private Path patchFolder() {
-        return folder != null
-                ? folder
-                : LabHome.path().resolve("grader/src/test").resolve(variants ? "variants" : "mutants");
+    /** The patches in {@code folder}, or those of this repository if it is null. */
+    static PatchRepository patchesIn(Path folder, boolean variants) {
+        if (folder != null) {
+            return new PatchRepository(folder);
+        }
+        return variants ? PatchRepository.variants(LabHome.path()) : PatchRepository.mutants(LabHome.path());
     }
 
     // ---- list -----------------------------------------------------------------------------------------------------
@@ -279,7 +282,7 @@ final class MutantsCommand extends Subcommand {
     }
 
     private String pathOfPatch(String lab, String id) {
-        Path file = patchFolder().resolve(lab).resolve(id + ".patch");
+        Path file = PatchRepository.locate(patchesIn(folder, variants).folder().resolve(lab + "/" + id + ".patch"));
         return file.startsWith(LabHome.path()) ? LabHome.path().relativize(file).toString() : file.toString();
     }
 }

@@ -20,7 +20,7 @@ final class RebasePatchesCommand extends Subcommand {
     @Parameters(paramLabel = "COMMIT", descriptionKey = "COMMIT")
     private String commit;
 
-    @Option(names = "--dir", paramLabel = "DIR", required = true)
+    @Option(names = "--dir", paramLabel = "DIR")
     private Path patches;
 
     @Option(names = "--renames", paramLabel = "FILE")
@@ -31,7 +31,8 @@ final class RebasePatchesCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        List<PatchRepository.Entry> entries = new PatchRepository(patches).select(List.of("all"));
+        List<PatchRepository.Entry> entries =
+                MutantsCommand.patchesIn(patches, variants).select(List.of("all"));
         int rewritten = 0;
         int failed = 0;
         try (PatchRebase rebase =

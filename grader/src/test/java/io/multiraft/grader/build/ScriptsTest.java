@@ -22,9 +22,9 @@ class ScriptsTest {
     void createRepository() throws Exception {
         run(0, """
                 git init -q . && echo '/calls*\n/broken\n/.lab' >.gitignore
-                mkdir -p .ci target/surefire-reports grader/src/test/mutants/lab1 grader/src/test/variants/lab1
+                mkdir -p .ci target/surefire-reports grader/lab1/src/test/mutants grader/lab1/src/test/variants
                 cp "$0/.ci/release" "$0/.ci/no-skips" .ci
-                touch grader/src/test/mutants/lab1/m{10..39}.patch grader/src/test/variants/lab1/v.patch
+                touch grader/lab1/src/test/mutants/m{10..39}.patch grader/lab1/src/test/variants/v.patch
                 echo '30 [mutants](docs/mutants.md) and 1 variant' | tee README.md README.zh-CN.md
                 echo 'printf "%s\\n" "$@" >>calls; [ ! -e broken ]' >lab && chmod +x lab
                 """);

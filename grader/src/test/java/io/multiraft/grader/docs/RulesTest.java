@@ -16,7 +16,6 @@ import io.multiraft.grader.tests.Graded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -82,8 +81,7 @@ class RulesTest {
                 Splitter.on(' ').omitEmptyStrings().split(graded.rules()).forEach(rule -> tests.put(rule, test.name()));
             }
         }
-        for (PatchRepository.Entry entry :
-                new PatchRepository(HOME.resolve("grader/src/test/mutants")).select(List.of("all"))) {
+        for (PatchRepository.Entry entry : PatchRepository.mutants(HOME).all()) {
             PatchFile.read(entry.file(), PatchFile.Kind.MUTANT).rules().forEach(rule -> mutants.put(rule, entry.id()));
         }
     }

@@ -107,7 +107,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
     /** The patch of the reference that this submission consists of; empty if it consists of sections of code. */
     Optional<String> patch() {
         return Optional.ofNullable(header.get("mutant"))
-                .map(mutant -> HOME.resolve("grader/src/test/mutants/lab4/" + mutant + ".patch"))
+                .map(mutant -> HOME.resolve("grader/lab4/src/test/mutants/" + mutant + ".patch"))
                 .map(file -> String.join("\n", FileAccess.read(file).lines().toList()) + "\n")
                 .or(() -> Optional.ofNullable(sections.get("patch")));
     }

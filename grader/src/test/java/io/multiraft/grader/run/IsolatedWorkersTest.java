@@ -158,7 +158,9 @@ class IsolatedWorkersTest {
         List<String> targets = Splitter.on(',')
                 .omitEmptyStrings()
                 .splitToList(System.getProperty("isolated." + folder, defaultTargets));
-        return new PatchRepository(REPOSITORY.resolve("grader/src/test").resolve(folder))
+        return (kind == PatchFile.Kind.MUTANT
+                        ? PatchRepository.mutants(REPOSITORY)
+                        : PatchRepository.variants(REPOSITORY))
                 .select(targets).stream()
                         .map(entry -> DynamicTest.dynamicTest(entry.id(), () -> {
                             PatchFile patch = PatchFile.read(entry.file(), kind);

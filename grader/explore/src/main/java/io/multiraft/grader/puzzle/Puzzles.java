@@ -20,6 +20,7 @@ import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
@@ -133,7 +134,7 @@ public final class Puzzles {
         return new Puzzle(
                 name,
                 oneOf(rule, step.rules().keySet()),
-                folder.resolve(required(table, "patch")).normalize(),
+                PatchRepository.locate(folder.resolve(required(table, "patch")).normalize()),
                 setup,
                 Line.choose(0, required(table, "harm"), List.of(Harm.values()), Harm::word),
                 texts(table.path("controls")).stream()

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.mutants.PatchRepository;
+import io.multiraft.grader.mutants.PatchRepository.Entry;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +43,7 @@ class PuzzlesTest {
         assertThat(all).hasSizeGreaterThanOrEqualTo(12).map(Puzzle::lab).containsOnly("lab1", "lab2", "lab3", "lab4");
         assertThat(all).allSatisfy(puzzle -> assertThat(puzzle.patch()).exists());
         assertThat(all)
-                .filteredOn(puzzle -> puzzle.patch().startsWith(LabHome.path().resolve("grader/src")))
+                .filteredOn(puzzle -> puzzle.patch().getParent().endsWith("src/test/mutants"))
                 .allSatisfy(puzzle -> assertThat(
                                 puzzle.words().get(Language.CHINESE).hints())
                         .isNotEmpty()
@@ -73,6 +75,18 @@ class PuzzlesTest {
         assertThat(Stream.of("lab1", "1A", "1p", "lab2", "2P", "all", "puzzle-own"))
                 .map(target -> PuzzleGrading.of(home, List.of(target)).maxPoints())
                 .containsExactly(0L, 0L, 2L, 7L, 7L, 7L, 2L);
+    }
+
+    @Test
+    void theEarlierFolderOfMutantsStillWorks() {
+        Path moved = home.resolve("grader/lab1/src/test/mutants/moved.patch");
+        Path own = home.resolve("grader/src/test/mutants/lab1/own.patch");
+        for (Path patch : List.of(moved, own)) {
+            FileAccess.write(patch, "");
+            Puzzles puzzles = read(OWN.replace("own.patch", "../src/test/mutants/lab1/" + patch.getFileName()));
+            assertThat(puzzles.named("own").patch()).isEqualTo(patch);
+        }
+        assertThat(PatchRepository.mutants(home).all()).map(Entry::file).containsExactly(moved, own);
     }
 
     @Test

@@ -83,9 +83,9 @@ class ReferenceDetectorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"mutants", "variants"})
-    void eachMutantAndEachVariantIsFound(String folder) throws IOException {
-        try (Stream<Path> files = Files.walk(HOME.resolve("grader/src/test").resolve(folder))) {
+    @ValueSource(strings = {"lab1", "lab2", "lab3", "lab4"})
+    void eachMutantAndEachVariantIsFound(String lab) throws IOException {
+        try (Stream<Path> files = Files.walk(HOME.resolve("grader/" + lab + "/src/test"))) {
             for (Path patch :
                     files.filter(file -> file.toString().endsWith(".patch")).toList()) {
                 assertThat(find(Files.readString(patch))).as(patch.toString()).hasSize(1);

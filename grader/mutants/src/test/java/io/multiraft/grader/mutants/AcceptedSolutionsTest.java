@@ -57,7 +57,7 @@ class AcceptedSolutionsTest {
     @Tag("release")
     void variantsAreAccepted() throws Exception {
         PatchedReference reference = new PatchedReference(HOME);
-        for (Entry entry : new PatchRepository(HOME.resolve("grader/src/test/variants")).select(List.of("all"))) {
+        for (Entry entry : PatchRepository.variants(HOME).all()) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
             for (CompiledPackage patched : compile(entry, reference.changedFiles(patch, entry.lab()))) {
                 assertThat(BytecodeScanner.scan(patched)).as(entry.id()).isEqualTo(NO_FINDINGS);

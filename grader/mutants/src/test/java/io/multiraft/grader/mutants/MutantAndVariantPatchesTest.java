@@ -9,27 +9,22 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every mutant and variant is a valid patch for the current reference solution, with a complete header. */
 class MutantAndVariantPatchesTest {
-    private static final Path PATCHES = PatchFixture.home().resolve("grader/src/test");
+    private static final Path HOME = PatchFixture.home();
 
-    private final PatchedReference reference = new PatchedReference(PatchFixture.home());
+    private final PatchedReference reference = new PatchedReference(HOME);
     private final Set<String> steps =
             new TestCatalogue().all().stream().map(TestCase::step).collect(Collectors.toSet());
-
-    private static List<Entry> patchesIn(String folder) {
-        return new PatchRepository(PATCHES.resolve(folder)).select(List.of("all"));
-    }
 
     @Test
     void everyMutantIsAValidPatchWithACompleteHeader() throws Exception {
         Set<Object> distinctMutants = new HashSet<>();
-        for (Entry entry : patchesIn("mutants")) {
+        for (Entry entry : PatchRepository.mutants(HOME).all()) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
             assertThat(patch.source())
                     .as(entry.id() + " must cite a paper, a handout or a bug report in the header field 'source'")
@@ -39,17 +34,17 @@ class MutantAndVariantPatchesTest {
                     .as(entry.id() + " must differ from all other mutants")
                     .isTrue();
         }
-        assertThat(patchesIn("mutants")).hasSizeGreaterThan(200);
+        assertThat(PatchRepository.mutants(HOME).all()).hasSizeGreaterThan(200);
     }
 
     @Test
     void everyVariantIsAValidPatchWithACompleteHeader() throws Exception {
-        for (Entry entry : patchesIn("variants")) {
+        for (Entry entry : PatchRepository.variants(HOME).all()) {
             PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
             assertThat(patch.description()).as(entry.id()).isNotEmpty();
             assertThat(steps).as(entry.id()).contains(patch.step());
             reference.changedFiles(patch, entry.lab()); // throws if the patch cannot be applied
         }
-        assertThat(patchesIn("variants")).hasSizeGreaterThanOrEqualTo(35);
+        assertThat(PatchRepository.variants(HOME).all()).hasSizeGreaterThanOrEqualTo(35);
     }
 }

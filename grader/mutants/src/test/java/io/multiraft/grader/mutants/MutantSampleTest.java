@@ -31,7 +31,7 @@ class MutantSampleTest {
                 "sb-07-wrong-group-recorded"
             })
     void theMutantIsKilled(String id) {
-        PatchRepository mutants = new PatchRepository(PatchFixture.home().resolve("grader/src/test/mutants"));
+        PatchRepository mutants = PatchRepository.mutants(PatchFixture.home());
 
         assertThat(MutantEvaluation.evaluate(RUNNER, mutants.select(List.of(id)).get(0))
                         .status())

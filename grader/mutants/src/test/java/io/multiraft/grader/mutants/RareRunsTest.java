@@ -42,9 +42,7 @@ class RareRunsTest {
     }
 
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
-        Entry entry = new PatchRepository(HOME.resolve("grader/src/test/variants"))
-                .select(List.of(variant))
-                .get(0);
+        Entry entry = PatchRepository.variants(HOME).select(List.of(variant)).get(0);
         PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
         try (PatchRunner runner = new PatchRunner(HOME, 1, 0, 1)) {
             TestCase test = runner.tests(entry, patch).stream()

@@ -29,8 +29,9 @@ class RewordedReferenceTest {
 
     @Test
     void everyPatchGivesTheSameCodeAfterAllCommentsHaveChanged() {
-        List<Path> patches = Stream.of("mutants", "variants", "hostile")
-                .flatMap(folder -> FileAccess.filesIn(HOME.resolve("grader/src/test/" + folder)).stream())
+        List<Path> patches = Stream.of(
+                        "lab1/src/test", "lab2/src/test", "lab3/src/test", "lab4/src/test", "src/test/hostile")
+                .flatMap(folder -> FileAccess.filesIn(HOME.resolve("grader/" + folder)).stream())
                 .filter(file -> TextFile.read(file).contains("\n@@ "))
                 .toList();
         List<String> problems = new ArrayList<>();

@@ -25,8 +25,7 @@ class TransactionsOnVariantsTest {
         TestCase test = new TestCatalogue()
                 .select(List.of("abandonedTransactionsEndWhileBucketsMoveUnderRandomFaults"))
                 .get(0);
-        List<PatchRepository.Entry> variants =
-                new PatchRepository(home.resolve("grader/src/test/variants")).select(List.of("lab2", "lab4"));
+        List<PatchRepository.Entry> variants = PatchRepository.variants(home).select(List.of("lab2", "lab4"));
         Map<String, String> failures = new TreeMap<>();
         try (PatchRunner runner = new PatchRunner(home, 1, 0, 1)) {
             for (PatchRepository.Entry variant : variants) {

@@ -73,7 +73,7 @@ public final class GeneratedMutants {
     public Report evaluate(PatchRunner runner, String options, Consumer<String> output) {
         String version = Journal.hashOfSources(home) + "-" + options;
         Map<String, Classification> classes = new LinkedHashMap<>();
-        selected.keySet().forEach(lab -> classes.put(lab, Classification.read(classifications.resolve(lab + ".txt"))));
+        selected.keySet().forEach(lab -> classes.put(lab, Classification.read(classifications, lab)));
         List<Entry> entries = new ArrayList<>();
         List<Status> statuses = new ArrayList<>();
         selected.forEach((lab, mutations) -> {

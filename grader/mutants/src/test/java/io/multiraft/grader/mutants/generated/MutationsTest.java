@@ -86,15 +86,16 @@ class MutationsTest {
     @Test
     void everyClassifiedMutantStillExists() {
         Set<String> ids = Mutations.of(HOME).stream()
-                .map(each -> each.lab() + ".txt " + each.id())
+                .map(each -> each.lab() + " " + each.id())
                 .collect(Collectors.toSet());
-        assertThat(FileAccess.list(HOME.resolve("grader/src/test/generated")))
-                .isNotEmpty()
-                .allSatisfy(
-                        file -> assertThat(Classification.read(file).classes().keySet())
-                                .filteredOn(id -> !ids.contains(file.getFileName() + " " + id))
-                                .as("lines of %s whose code has changed, or belongs to another lab; remove them", file)
-                                .isEmpty());
+        for (String lab : List.of("lab1", "lab2", "lab3", "lab4")) {
+            Classification survivors = Classification.read(HOME.resolve(Classification.EARLIER_FOLDER), lab);
+            assertThat(survivors.classes().keySet())
+                    .isNotEmpty()
+                    .filteredOn(id -> !ids.contains(lab + " " + id))
+                    .as("survivors of %s whose code has changed, or belongs to another lab; remove their lines", lab)
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -99,7 +99,7 @@ class HandoutPicturesTest {
                 .as("the reference fails in %s", picture)
                 .isFalse();
 
-        Path patch = HOME.resolve("grader/src/test/mutants/" + lab + "/" + picture.mutant() + ".patch");
+        Path patch = HOME.resolve("grader/" + lab + "/src/test/mutants/" + picture.mutant() + ".patch");
         for (CompiledPackage patched :
                 new PatchedReference(HOME).compile(PatchFile.read(patch, PatchFile.Kind.MUTANT), lab, folder)) {
             code = code.with(patched);
