@@ -3,6 +3,7 @@ package io.multiraft.grader.bench;
 
 import com.google.common.math.Quantiles;
 import java.io.PrintWriter;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,9 +33,9 @@ public record Comparison(String against, List<Round> rounds) {
                 .findFirst();
     }
 
-    /** Prints the medians of all rounds, and their ratios. */
+    /** Prints the medians of all rounds, their ratios, and the lowest and highest ratio of a single round. */
     void print(PrintWriter out) {
-        out.printf("%-14s %10s %10s %8s%n", "median", "labs", against, "ratio");
+        out.printf("%-14s %10s %10s %8s   %s%n", "median", "labs", against, "ratio", "ratio in single rounds");
         printRow(out, "operations/s", "%,10.0f", LoadReport::operationsPerSecond);
         printRow(out, "p50 ms", "%10.2f", LoadReport::p50);
         printRow(out, "p99 ms", "%10.2f", LoadReport::p99);
@@ -45,7 +46,11 @@ public record Comparison(String against, List<Round> rounds) {
     private void printRow(PrintWriter out, String name, String format, ToDoubleFunction<LoadReport> figure) {
         double labs = median(Round::labs, figure);
         double other = median(Round::other, figure);
-        out.printf(Locale.ROOT, "%-14s " + format + " " + format + " %8.2f%n", name, labs, other, labs / other);
+        out.printf(Locale.ROOT, "%-14s " + format + " " + format + " %8.2f", name, labs, other, labs / other);
+        DoubleSummaryStatistics ratios = rounds.stream()
+                .mapToDouble(round -> figure.applyAsDouble(round.labs()) / figure.applyAsDouble(round.other()))
+                .summaryStatistics();
+        out.printf(Locale.ROOT, "   %.2f to %.2f%n", ratios.getMin(), ratios.getMax());
     }
 
     private double median(Function<Round, LoadReport> system, ToDoubleFunction<LoadReport> figure) {

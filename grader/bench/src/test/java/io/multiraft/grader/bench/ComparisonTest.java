@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
     @Test
-    void theTableShowsMediansAndRatiosAndTheFirstError() {
+    void theTableShowsMediansRatiosTheirRangesAndTheFirstError() {
         Comparison comparison = new Comparison(
                 "etcd",
                 List.of(
@@ -23,8 +23,9 @@ class ComparisonTest {
 
         assertThat(text.toString().lines())
                 .contains(
-                        "operations/s        3,000      2,000     1.50",
-                        "p99 ms               2.00       8.00     0.25",
+                        "median               labs       etcd    ratio   ratio in single rounds",
+                        "operations/s        3,000      2,000     1.50   0.05 to 9.00",
+                        "p99 ms               2.00       8.00     0.25   0.01 to 17.50",
                         "first error of etcd: timeout");
     }
 
