@@ -19,14 +19,16 @@ const MAX_BUTTONS = 3;
 /**
  * @param {State} state
  * @param {Record<string, string>} commands by keys such as `3@2`
+ * @param {State} other the log is marked if it differs from this one
  */
-function logView(state, commands) {
+function logView(state, commands, other) {
+  const differs = state.log !== other.log || state.commitIndex !== other.commitIndex;
   const entries = lastEntries(state.log ?? '', MAX_LOG_CELLS).slice(-MAX_LOG_CELLS);
   const cells = entries.map(({ index, term }) => {
     const command = commands[`${index}@${term}`];
     return html('span', { class: 'slot', 'data-part': `entry:${index}`, title: command }, logCell(index, term, [progressOf(index, state)]), html('b', {}, command));
   });
-  return html('div', { class: 'log', title: state.log }, entries[0]?.index > 1 ? '…' : '', cells.length ? cells : html('span', { class: 'faint' }, state.log || say('empty-log')));
+  return html('div', { class: differs ? 'log changed' : 'log', title: state.log }, entries[0]?.index > 1 ? '…' : '', cells.length ? cells : html('span', { class: 'faint' }, state.log || say('empty-log')));
 }
 
 /**
@@ -46,20 +48,20 @@ function serviceView(state, other) {
 }
 
 /**
- * The facts of a server, those that it has just lost, and the keys of a harm that it lacks.
+ * The facts of a server, those that only the other state has, and the keys of a harm that it lacks.
  * The sessions of config servers matter only in lab 3.
  *
  * @param {SimNode} node
  * @param {string[]} harmed
- * @param {State} before
+ * @param {State} other its state before the last action, or in the other system
  */
-function shownFacts({ group, state: { facts, buckets, role } }, harmed, before) {
+function shownFacts({ group, state: { facts, buckets, role } }, harmed, other) {
   if (!facts || group === 'cfg') return facts?.filter(({ kind }) => kind !== 'session');
   const missing = harmed
     .flatMap((name) => [...name.matchAll(/^leaders key:(\d+):(.*)/g)])
     .map(([, bucket, key]) => ({ kind: 'value', id: `value:${key}`, bucket: Number(bucket), text: say('missing', { key }) }))
     .filter(() => role === 'leader');
-  const gone = (before.facts ?? []).filter(({ kind }) => kind !== 'version').map((fact) => ({ ...fact, kind: 'gone' }));
+  const gone = (other.facts ?? []).filter(({ kind, id }) => kind !== 'version' && missing.every((fact) => fact.id !== id)).map((fact) => ({ ...fact, kind: 'gone' }));
   const absent = [...missing, ...gone].filter((fact) => facts.every(({ id }) => id !== fact.id) && (buckets?.some(({ bucket }) => bucket === fact.bucket) ?? true));
   return [...facts, ...absent];
 }
@@ -117,8 +119,8 @@ export function card(node, position, other, scene) {
   const content = () => {
     if (!node.server) return history.map((line, at) => html('p', { class: 'call', 'data-part': at === history.length - 1 && 'result' }, line));
     const applied = html('p', { 'data-part': 'result' }, history.length ? say('applied', { commands: ((state.lastApplied ?? 0) > history.length ? ['…', ...history] : history).join(', ') }) : '');
-    if (isRaft) return [html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote), logView(state, position.entries), applied];
-    return isCompact ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))] : serviceView({ ...state, facts: shownFacts(node, position.harmed, scene.view.task?.correct ? state : old) }, old);
+    if (isRaft) return [html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote), logView(state, position.entries, scene.view.task?.correct ? old : state), applied];
+    return isCompact ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))] : serviceView({ ...state, facts: shownFacts(node, position.harmed, old) }, old);
   };
   const looks = node.scripted ? 'scripted' : !node.up ? 'down' : node.server ? state.role : 'client';
   return html(

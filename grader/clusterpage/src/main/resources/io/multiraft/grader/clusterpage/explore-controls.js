@@ -14,6 +14,38 @@ import { html, say } from './shared.js';
 /** The timers of the reference and of the given code, by the last part of their names. */
 const KNOWN_TIMERS = ['election', 'heartbeat', 'attempt', 'deadline', 'request-timeout', 'poll', 'sweep'];
 
+/** @type {[RegExp, (...words: string[]) => string][]} lines of a run file, and their plain words */
+const EXPLANATIONS = [
+  [/^run (\d+)$/, (millis) => say('explained-run', { seconds: Number(millis) / 1000 })],
+  [/^run$/, () => say('until-change')],
+  [/^(settle|heal)$/, (verb) => say(verb)],
+  [/^settle (.+)$/, (names) => say('settle-among', { names })],
+  [/^partition (.+)$/, (names) => say('partition', { names })],
+  [/^(crash|restart) (\S+)$/, (verb, server) => `${say(verb)} ${server}`],
+  [/^timeout (\S+)$/, (actor) => say('event-of', { actor, words: say('next-timer') })],
+  [new RegExp(`^timeout (\\S+) (?:\\S+/)?(${KNOWN_TIMERS.join('|')})$`), (actor, kind) => say('event-of', { actor, words: say(`timer.${kind}`) })],
+  [/^move (\S+) (\d+) (\d+)$/, (actor, bucket, gid) => say('event-of', { actor, words: say('move', { bucket, gid }) })],
+  [/^(join|leave) (\w+)([ \d]+)$/, (verb, actor, gids) => say('event-of', { actor, words: verb + gids.replace(/\d+/g, 'g$&') })],
+  [/^(propose|get|put|append|delete|txn|query) (\w+)( .*|)$/, (verb, actor, rest) => say('event-of', { actor, words: verb + rest })],
+  [
+    /^(deliver|drop|duplicate|hold) ([\w-]+) ([\w-]+)( [a-z]+)?(?: \d+)?$/i,
+    (verb, sender, receiver, kind) => say(`explained-${verb.toLowerCase()}`, { sender, receiver, kind: say(!kind ? 'kind-message' : /reply$/i.test(kind) ? 'kind-reply' : 'kind-request') }),
+  ],
+];
+
+/**
+ * An action in the words of the buttons. A line in an unusual form stays as it was typed.
+ *
+ * @param {string} action
+ */
+export function explained(action) {
+  for (const [pattern, words] of EXPLANATIONS) {
+    const match = pattern.exec(action);
+    if (match) return words(...match.slice(1));
+  }
+  return action;
+}
+
 /**
  * Gives a button a key, which it shows.
  *

@@ -32,6 +32,14 @@ export function looksOf({ label, reply, held, ineffective }) {
 }
 
 /**
+ * @param {Message} one
+ * @param {Message} other
+ */
+export function looksAlike(one, other) {
+  return one.from === other.from && one.to === other.to && one.label.title === other.label.title && one.label.detail === other.label.detail;
+}
+
+/**
  * @param {Message} message
  * @param {(control: string) => boolean} offers
  * @returns {HTMLElement}

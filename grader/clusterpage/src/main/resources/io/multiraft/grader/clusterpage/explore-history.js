@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the actions of the run and their effects with the diagram of the failure page.
 
+import { explained } from './explore-controls.js';
 import { part } from './redraw.js';
 import { Lanes, Rows, Run, say, widthOf } from './shared.js';
 
@@ -56,16 +57,6 @@ function wrapped(text, fits) {
     lines[lines.length - 1] += piece;
   }
   return lines.map((line) => line.trimEnd());
-}
-
-/**
- * An action, with what its words in a run file leave unsaid.
- *
- * @param {string} action
- */
-export function explained(action) {
-  if (/^run \d+$/.test(action)) return say('explained-run', { action, seconds: Number(action.slice(4)) / 1000 });
-  return action === 'settle' ? say('explained-settle') : action.replace(/^(\w+ [\w-]+) ([\w-]+) DoCommand(Reply)?$/, '$1 → $2');
 }
 
 /**

@@ -3,7 +3,7 @@
 
 import { card } from './explore-cards.js';
 import { menuButton } from './explore-controls.js';
-import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksOf, move } from './explore-envelopes.js';
+import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, looksOf, move } from './explore-envelopes.js';
 import { edgeOf, handovers, links, route } from './explore-links.js';
 import { part, redraw } from './redraw.js';
 import { html, say, svg } from './shared.js';
@@ -87,7 +87,7 @@ export class Picture {
     this.#markHarm(position.harmed);
     this.#fit();
     this.wires.replaceChildren(...links(nodes, this.#boxes), ...handovers(nodes, this.#boxes));
-    this.#drawEnvelopes(position, scene);
+    this.#drawEnvelopes(position, scene.view.task?.correct ? other : undefined, scene);
   }
 
   /** @param {string[]} harmed */
@@ -112,9 +112,10 @@ export class Picture {
 
   /**
    * @param {Position} position
+   * @param {Position | undefined} other an envelope that this position lacks is marked
    * @param {Scene} scene
    */
-  #drawEnvelopes({ messages, moreMessages }, { offers }) {
+  #drawEnvelopes({ messages, moreMessages }, other, { offers }) {
     const [before, hasSameSize] = [this.#places, this.#size === this.stage.style.cssText];
     [this.#places, this.#size] = [new Map(), this.stage.style.cssText];
     const area = { width: this.stage.offsetWidth, height: this.stage.offsetHeight, cards: Object.values(this.#boxes) };
@@ -124,6 +125,7 @@ export class Picture {
       if (!from || !to || number >= MAX_ENVELOPES) return true;
       const key = `${message.from} ${message.to} ${message.id} ${number - messages.findIndex(({ id }) => id === message.id)}`;
       const element = this.mail.appendChild(envelope(message, offers));
+      if (other?.messages.every((each) => !looksAlike(each, message))) element.classList.add('changed');
       const size = { width: element.offsetWidth, height: element.offsetHeight };
       const place = freePlace(size, [from, to], { ...area, envelopes: [...this.#places.values()] }, hasSameSize ? before.get(key) : undefined);
       if (!place) return this.mail.removeChild(element);

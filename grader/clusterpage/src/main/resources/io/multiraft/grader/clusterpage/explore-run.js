@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the task, the outcome of the run, and the fields of the nodes. The Java record `RunView` explains the data.
 
-import { disabledIf, withKey } from './explore-controls.js';
-import { explained } from './explore-history.js';
+import { disabledIf, explained, withKey } from './explore-controls.js';
 import { actionButton, redraw } from './redraw.js';
 import { html, legend, say, variableSection } from './shared.js';
 
@@ -20,7 +19,7 @@ import { html, legend, say, variableSection } from './shared.js';
 const MAX_COMPARED_ROWS = 6;
 
 /** @type {Record<string, string[]>} what the legend explains in each system, besides the roles */
-const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'versions'], sharded: ['buckets', 'sessions', 'versions'], transactions: ['buckets', 'versions'] };
+const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'versions'], sharded: ['buckets', 'sessions', 'versions'], transactions: ['transactions', 'versions'] };
 
 /**
  * @param {View} view
@@ -119,6 +118,16 @@ function comparison({ actions, position }, { correct, lesson }, difference) {
 }
 
 /** @param {View} view */
+function legendOf({ task, position, system, keys }) {
+  const hasData = system !== 'raft';
+  if (task?.correct) return [html('span', { class: 'fact changed' }, say('legend-differs')), hasData ? html('span', { class: 'fact gone' }, say('legend-lacks')) : undefined];
+  const groups = position.nodes.filter(({ server }) => server).map(({ group }) => group);
+  const hasFollowers = new Set(groups).size < groups.length;
+  const parts = [hasFollowers || !hasData ? 'roles' : 'outages', ...(hasData ? ['changes', 'removals'] : []), ...LEGENDS[system]];
+  return [...legend(parts), keys.map((key, bucket) => say('key-in-bucket', { key, bucket })).join(' ')];
+}
+
+/** @param {View} view */
 function outcome(view) {
   const { problem, task, position } = view;
   if (problem) {
@@ -134,12 +143,12 @@ function outcome(view) {
  * @param {Settings} settings
  */
 export function drawTexts(view, { hints }) {
-  const { task, position, system, keys, actions, fork } = view;
+  const { task, position, actions, fork } = view;
   redraw('task', task ? puzzleBanner(task, hints) : testBanner(view));
   redraw('outcome', outcome(view));
   redraw('remark', ...(task?.brokenRule && !position.end ? [html('b', {}, say('broken-rule')), ' ', task.brokenRule] : []));
   redraw('introduction', ...(actions.length || fork ? [] : ['introduction', 'select-help', 'keys-help'].map((key) => html('p', {}, say(key)))));
-  redraw('legend', ...legend(['roles', ...LEGENDS[system], ...(system === 'raft' ? [] : ['changes'])]), keys.map((key, bucket) => say('key-in-bucket', { key, bucket })).join(' '));
+  redraw('legend', ...legendOf(view));
   redraw('spoken', ...(position.steps.at(-1)?.effects ?? []).map(({ node, text }) => html('p', {}, `${node} ${text}`)));
 }
 

@@ -129,9 +129,12 @@ class ExplorePageTest {
         String verdict = textOf("#verdict");
         assertThat(verdict).isEqualTo("Solved! n1 and n2 have both become leader of term 1.");
         assertThat(textOf(".harmed .name")).isEqualTo("n1|n2");
-        assertThat(textOf("#outcome")).contains("step 6: restart n3", "would vote again", "rule 1 of step 1C");
+        assertThat(textOf("#outcome")).contains("step 6: Restart n3", "would vote again", "rule 1 of step 1C");
         press("b");
         assertThat(textOf("[data-node=n3] .changed")).isEqualTo("no vote in this term|voted for n1");
+        press("r");
+        assertThat(textOf(".envelope.changed b")).isEqualTo("vote granted|vote denied");
+        assertThat(textOf("#outcome h2")).contains("Deliver n2's request to n3");
         assertThat(browser.evaluate("movements").asInt()).isZero();
         StringWriter replay = new StringWriter();
         assertThat(new RunReport(new PrintWriter(replay)).print(session(OpenRun.read(folder.resolve("my.run")))))

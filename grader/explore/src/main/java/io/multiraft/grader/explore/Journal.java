@@ -170,7 +170,7 @@ final class Journal implements RunRecorder {
                 scriptedPeers.add(end);
             }
         }
-        narrator.reply(message).ifPresent(change -> note(message.from().text(), change, null));
+        narrator.departure(message).ifPresent(change -> note(message.from().text(), change, null));
         if (system == SystemKind.RAFT && message.methodName().equals("AppendEntries") && !message.isReply()) {
             AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
             long index = request.getPrevLogIndex();

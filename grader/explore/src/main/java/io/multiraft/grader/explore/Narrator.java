@@ -89,7 +89,7 @@ final class Narrator {
                 .filter(name -> !name.equals("no-op"))
                 .toList();
         if (told.isEmpty() && !isCommandNamed && !commands.isEmpty()) {
-            told.add(new Change("apply", Text.format("page.applies", Text.list(commands))));
+            told.add(new Change("apply", Text.format("explore.processes", commands.size(), Text.list(commands))));
         }
         told.addAll(event.changes.buckets());
         boolean isConfigServerOfGroups = Nodes.groupOf(event.node.address()).equals("cfg");
@@ -101,15 +101,28 @@ final class Narrator {
 
     Change arrival(Message message) {
         Label label = labels.of(message);
-        boolean isOfRecovery = label.topic().equals("transaction")
-                && !message.isReply()
-                && !Nodes.groupOf(message.from()).isEmpty();
         return new Change(
                 label.topic().equals("chunk") ? "chunk" : "message",
                 Text.format(
-                        isOfRecovery ? "explore.receives-of-recovery" : "explore.receives",
+                        "explore.receives",
                         label.topic().equals("chunk") && message.isReply() ? label.title() : label.words(),
-                        message.from()));
+                        senderOf(message)));
+    }
+
+    private boolean isOfRecovery(Message message) {
+        return !message.isReply()
+                && !MessageLabels.isOfRaft(message)
+                && !Nodes.groupOf(message.from()).isEmpty()
+                && labels.of(message).topic().equals("transaction");
+    }
+
+    private String senderOf(Message message) {
+        if (!isOfRecovery(message)) {
+            return message.from().text();
+        }
+        return message.from().equals(message.to())
+                ? Text.format("explore.own-recovery")
+                : Text.format("explore.recovery-of", message.from());
     }
 
     /** Groups and clients of a sharded system keep asking for the configuration, and a test for the status. */
@@ -121,8 +134,13 @@ final class Narrator {
                         && !request.from().text().equals(Nodes.ADMIN));
     }
 
-    /** A reply is told when it is sent, because it may never arrive. */
-    Optional<Change> reply(Message message) {
+    /** A reply and the first request of a recovery are told when they are sent, because they may never arrive. */
+    Optional<Change> departure(Message message) {
+        if (isOfRecovery(message) && labels.of(message).title().startsWith("DECIDE")) {
+            return Optional.of(new Change(
+                    "message",
+                    Text.format("explore.recovers", labels.of(message).title())));
+        }
         if (!message.isReply() || MessageLabels.isOfRaft(message) || isPoll(message)) {
             return Optional.empty();
         }
@@ -134,7 +152,7 @@ final class Narrator {
         }
         return Optional.of(new Change(
                         label.topic().equals("chunk") ? "bucket" : "message",
-                        Text.format("page.ui.replies-to", message.to(), label.words())))
+                        Text.format("page.ui.replies-to", senderOf(message.request()), label.words())))
                 .filter(any -> !label.topic().equals("handover"));
     }
 

@@ -87,10 +87,12 @@ class ExplorationTest {
             kv           | timeout n1;settle;put c1 k order#1;settle    | n1: stores k = "order#1"
             kv           | run 1s;put c1 键 你好;settle;get c2 键;settle | c2: get 键 → "你好"
             kv           | timeout n2;settle;put c1 k v;settle          | n1: refuses put k v: not the leader (try n2)
-            config       | timeout n1;settle;join c1 1 2;settle         | n1: applies join g1 g2 (c1 #1)
+            config       | timeout n1;settle;join c1 1 2;settle         | n1: processes 1 log entry: join g1 g2 (c1 #1)
             sharded      | move admin 1 1;run 1s                        | g2-1: freezes bucket 1
             transactions | get c2 k;txn c1 put k 1 put m 2;settle       | g2-1: receives PREPARE T2 (put k "1") from c1
             transactions | txn c1 put k 1 put m 2;settle                | g1-1: stores decision: T1 committed
+            transactions | txn c1 put k 1 put m 2;settle c1 cfg1 g1-1;partition c1;run 3s | g1-1: replies to its own recovery: T1 ABORTED
+            transactions | txn c1 put k 1 put m 2;settle c1 cfg1 g1-1;partition c1;run 3s | g1-1: has waited too long, so its recovery sends DECIDE T1 abort
             """)
     void eachLabIsToldInItsOwnTerms(String system, String run, String effect) {
         Position position =

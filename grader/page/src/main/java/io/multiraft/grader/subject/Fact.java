@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
  * A part of the replicated state of a server.
  *
  * @param kind {@code value}, {@code session}, {@code version} of the configuration, {@code lock}, {@code record} of a
- *     transaction, or {@code decision} for the record of a commit
+ *     transaction, {@code primary} for its record in the primary bucket, or {@code decision} for the record of a commit
  * @param id the same on all servers, and after each change; for example {@code value:k}
  * @param bucket {@link #NO_BUCKET} if the server has no buckets
  * @param text in the reader's language

@@ -60,11 +60,10 @@ final class TxnFacts {
                     ? ofKey
                     : Iterables.getFirst(record.getBucketsList(), Fact.NO_BUCKET);
             String attempt = names.attempt(record.getId());
-            String undecided =
-                    record.getBucketsList().indexOf(bucket) == 0 ? "subject.prepared-at-primary" : "subject.prepared";
-            String text = Text.format(record.getCommitted() ? "subject.committed" : undecided, attempt);
+            String undecided = record.getBucketsList().indexOf(bucket) == 0 ? "primary" : "record";
+            String text = Text.format(record.getCommitted() ? "subject.committed" : "subject.prepared", attempt);
             facts.add(new Fact(
-                    record.getCommitted() ? "decision" : "record", "record:" + bucket + ":" + attempt, bucket, text));
+                    record.getCommitted() ? "decision" : undecided, "record:" + bucket + ":" + attempt, bucket, text));
         }
         return facts;
     }

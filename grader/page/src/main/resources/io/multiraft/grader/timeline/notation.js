@@ -38,10 +38,12 @@ export function dataView(data, other, limit = Infinity) {
   const boxes = buckets.map(({ bucket, status, version, records }) => {
     const own = facts.filter((fact) => fact.bucket === bucket);
     const isChanged = other.buckets?.every((each) => each.bucket !== bucket || each.status !== status);
+    const decided = own.filter(({ kind }) => ['primary', 'decision'].includes(kind)).map(({ id }) => id.split(':').at(-1));
+    const primary = decided.length ? html('b', { class: 'primary' }, say('primary-of', { names: decided.join(', ') })) : undefined;
     return html(
       'div',
       { class: `bucket-box ${status}`, 'data-part': `bucket:${bucket}`, title: say('since-version', { version }) },
-      html('div', { class: 'lid' }, html('b', {}, say('bucket', { bucket })), ' ', html('span', { class: isChanged ? 'changed' : '' }, statusName(status))),
+      html('div', { class: 'lid' }, html('b', {}, say('bucket', { bucket })), primary, ' ', html('span', { class: isChanged ? 'changed' : '' }, statusName(status))),
       records && own.every(({ kind }) => kind === 'session') ? html('div', { class: 'fact' }, say('keys', { count: records })) : undefined,
       records || own.length ? list(own) : html('div', { class: 'fact none' }, say('empty')),
     );
@@ -55,6 +57,7 @@ const swatch = (name) => html('span', {}, html('i', { class: name }), say(`legen
 /** @type {Record<string, () => HTMLElement[]>} */
 const LEGEND = {
   roles: () => ['follower', 'candidate', 'leader', 'crash', 'cut-off'].map(swatch),
+  outages: () => ['crash', 'cut-off'].map(swatch),
   log: () => [
     html('span', {}, say('legend-entry')),
     ...['appended', 'committed', 'applied'].map((progress) => html('span', {}, logCell(7, '2', [progress]), say(`legend-${progress}`))),
@@ -62,11 +65,13 @@ const LEGEND = {
   sessions: () => [html('span', {}, say('legend-session'))],
   versions: () => [html('span', {}, say('legend-version'))],
   buckets: () => [html('span', {}, say('legend-bucket')), ...BUCKET_STATUSES.map(swatch)],
+  transactions: () => ['lock', 'record', 'decision'].map((kind) => html('span', { class: `fact ${kind}` }, say(`legend-${kind}`))),
   faults: () => ['pause', 'disk', 'clock', 'cut', 'noise'].map(swatch),
   changes: () => [html('span', { class: 'changed' }, say('legend-changed'))],
+  removals: () => [html('span', { class: 'fact gone' }, say('legend-removed'))],
 };
 
-/** @param {string[]} parts those of `roles`, `log`, `sessions`, `versions`, `buckets`, `faults` and `changes` that a page shows */
+/** @param {string[]} parts the keys of `LEGEND` that a page shows */
 export function legend(parts) {
   return parts.flatMap((name) => LEGEND[name]());
 }

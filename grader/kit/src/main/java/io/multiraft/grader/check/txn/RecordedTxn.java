@@ -26,6 +26,7 @@ final class RecordedTxn {
     long returnIndex = Operation.PENDING;
     long returnTime = Operation.PENDING;
     TxnResult result = new TxnResult.Unknown("");
+    boolean hasReturned;
     Footprint footprint;
 
     RecordedTxn(int number, int client, Transaction transaction, boolean isPlain, long callIndex, long callTime) {
@@ -84,7 +85,7 @@ final class RecordedTxn {
                 Text.list(shown),
                 result instanceof TxnResult.Committed
                         ? Text.of(isPlain ? "result.done" : "txn-history.committed")
-                        : TxnText.of(result));
+                        : hasReturned || isPlain ? TxnText.of(result) : Text.of("txn-history.pending"));
     }
 
     private Text describe(Text operations, Text outcome) {

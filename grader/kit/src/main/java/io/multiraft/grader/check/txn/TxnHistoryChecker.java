@@ -53,6 +53,7 @@ public final class TxnHistoryChecker {
         if (!txn.isPending()) {
             throw new IllegalStateException(txn.name() + " has returned already");
         }
+        txn.hasReturned = true;
         if (!(result instanceof TxnResult.Unknown)) {
             txn.result = result;
             txn.footprint = Footprint.of(txn.transaction, result);

@@ -67,7 +67,7 @@ class TxnHistoryCheckerTest {
                 .hasMessageContainingAll(
                         "T3 read a as \"1;\"",
                         "T3 read b as missing",
-                        "T2: append a \"1;\", append b \"1;\" (outcome unknown)")
+                        "T2: append a \"1;\", append b \"1;\" (its client has not finished)")
                 .hasMessageNotContaining("T1");
         assertThat(violation.history().orElseThrow().operations())
                 .extracting(ExplainedHistory.ExplainedOperation::hasImpossibleResult)
