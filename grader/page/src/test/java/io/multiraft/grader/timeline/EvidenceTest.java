@@ -12,13 +12,10 @@ import org.junit.jupiter.api.Test;
 class EvidenceTest {
     @Test
     void aListIsOneValueWithAllItsItems() {
-        Text facts = Text.of("page.serves-buckets", 1, 3, Text.list(List.of(7, 7, 8)))
-                .asSentence();
+        Text facts =
+                Text.of("page.serves-buckets", 3, Text.list(List.of(7, 7, 8))).asSentence();
 
         assertThat(Evidence.of(new Finding(Property.HANDOVER, facts)).values())
-                .containsExactly(
-                        new Evidence.Value("gid", "1"),
-                        new Evidence.Value("count", "3"),
-                        new Evidence.Value("buckets", "7, 7, 8"));
+                .containsExactly(new Evidence.Value("count", "3"), new Evidence.Value("buckets", "7, 7, 8"));
     }
 }

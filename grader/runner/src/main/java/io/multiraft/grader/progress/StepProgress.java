@@ -41,6 +41,6 @@ public record StepProgress(
 
     /** Whether all points are earned; for an optional step without points, whether all tests have passed. */
     public boolean isComplete() {
-        return optional && max + bonus == 0 ? passed == tests : score == max + bonus;
+        return (optional && max + bonus == 0) ? passed == tests : score == max + bonus;
     }
 }
