@@ -9,7 +9,6 @@ import io.multiraft.node.Address;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +24,7 @@ import java.util.function.Predicate;
  */
 final class TxnCauses {
     private record Handled(int bucket, TxnRequest request, Status status, long event) {
-        boolean is(Type type, Status reply) {
+        boolean is(TxnRequest.Type type, Status reply) {
             return request.getType() == type && status == reply;
         }
 
@@ -62,7 +61,7 @@ final class TxnCauses {
     }
 
     private Optional<Text> causeIn(List<Handled> attempt) {
-        return first(attempt, each -> each.is(Type.DECIDE, Status.COMMITTED))
+        return first(attempt, each -> each.is(TxnRequest.Type.DECIDE, Status.COMMITTED))
                 .flatMap(commit -> discardIn(attempt).map(discard -> causeOf(attempt, commit, discard)));
     }
 
@@ -71,12 +70,12 @@ final class TxnCauses {
         Set<Integer> prepared = new HashSet<>();
         Map<Integer, Handled> discards = new LinkedHashMap<>();
         for (Handled each : attempt) {
-            if (each.is(Type.PREPARE, Status.OK)) {
+            if (each.is(TxnRequest.Type.PREPARE, Status.OK)) {
                 prepared.add(each.bucket());
                 discards.remove(each.bucket());
-            } else if (each.is(Type.DECIDE, Status.COMMITTED)) {
+            } else if (each.is(TxnRequest.Type.DECIDE, Status.COMMITTED)) {
                 prepared.remove(each.bucket());
-            } else if (each.is(Type.FINISH, Status.OK)
+            } else if (each.is(TxnRequest.Type.FINISH, Status.OK)
                     && prepared.remove(each.bucket())
                     && !each.request().getCommit()) {
                 discards.put(each.bucket(), each);
@@ -91,16 +90,16 @@ final class TxnCauses {
                 .filter(each -> each.bucket() == commit.bucket())
                 .toList();
         Optional<Handled> abort =
-                first(atPrimary, each -> each.is(Type.DECIDE, Status.ABORTED) && each.event() < discard.event());
+                first(atPrimary, each -> each.is(TxnRequest.Type.DECIDE, Status.ABORTED) && each.event() < discard.event());
         if (abort.isEmpty()) {
             return Text.of("txn.cause.discarded", id, commit.server(), discard.server(), discard.event());
         }
         long aborted = abort.get().event();
-        return first(atPrimary, each -> each.is(Type.PREPARE, Status.OK))
+        return first(atPrimary, each -> each.is(TxnRequest.Type.PREPARE, Status.OK))
                 .filter(prepare -> prepare.event() > aborted)
                 .map(prepare ->
                         Text.of("txn.cause.late-prepare", id, commit.server(), discard.server(), prepare.event()))
-                .or(() -> first(atPrimary, each -> each.is(Type.FORGET, Status.OK) && each.event() < aborted)
+                .or(() -> first(atPrimary, each -> each.is(TxnRequest.Type.FORGET, Status.OK) && each.event() < aborted)
                         .map(forget ->
                                 Text.of("txn.cause.forgotten", id, commit.server(), discard.server(), forget.event())))
                 .orElseGet(() -> Text.of(
