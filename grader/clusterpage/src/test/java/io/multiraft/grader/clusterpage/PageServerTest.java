@@ -155,7 +155,7 @@ class PageServerTest {
                 "/%2e%2e/text/page.properties",
                 "/Assets.class",
                 "/index.html",
-                "/page/src/main/resources/io/multiraft/grader/timeline/run.js",
+                "/page/src/main/resources/io/multiraft/grader/timeline/page.js",
                 "/api/other"
             })
     void onlyTheFilesOfThePageAreServed(String path) throws IOException {

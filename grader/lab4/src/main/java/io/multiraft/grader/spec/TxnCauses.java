@@ -89,8 +89,8 @@ final class TxnCauses {
         List<Handled> atPrimary = attempt.stream()
                 .filter(each -> each.bucket() == commit.bucket())
                 .toList();
-        Optional<Handled> abort =
-                first(atPrimary, each -> each.is(TxnRequest.Type.DECIDE, Status.ABORTED) && each.event() < discard.event());
+        Optional<Handled> abort = first(
+                atPrimary, each -> each.is(TxnRequest.Type.DECIDE, Status.ABORTED) && each.event() < discard.event());
         if (abort.isEmpty()) {
             return Text.of("txn.cause.discarded", id, commit.server(), discard.server(), discard.event());
         }

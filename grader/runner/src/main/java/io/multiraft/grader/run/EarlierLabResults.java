@@ -126,7 +126,7 @@ final class EarlierLabResults {
         int course = Objects.hash(
                 counting,
                 Stream.of(Layer.values())
-                        .limit(layer.ordinal())
+                        .takeWhile(lower -> lower != layer)
                         .map(compiler::withheldSteps)
                         .toList());
         Path file = Path.of(classes.folder())

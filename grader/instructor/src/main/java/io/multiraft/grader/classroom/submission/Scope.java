@@ -50,7 +50,9 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
 
     /** Whether {@code code} has an answer that counts. */
     public boolean hasAnswer(StudentCode code) {
-        return puzzles.stream().filter(this::counts).map(Puzzle::answerPath).anyMatch(code.files()::containsKey);
+        return puzzles.stream()
+                .filter(this::counts)
+                .anyMatch(puzzle -> code.files().containsKey(puzzle.answerPath()));
     }
 
     /** Whether there is anything to grade. Answers alone suffice only if no step is required, so they never replace code. */
