@@ -63,7 +63,7 @@ final class Memtable {
         pages.put(LOWEST_KEY, new IndexPage(arena));
     }
 
-    /** Adds a put, or a delete if {@code value} is empty. */
+    /** Adds a put, or a delete if there is no {@code value}. */
     void set(PhysicalKey key, Optional<ByteString> value) {
         hasDeletedKeys |= value.isEmpty();
         if (gap != null && gap.contains(key)) {
