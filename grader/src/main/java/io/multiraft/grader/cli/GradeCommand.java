@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
@@ -65,6 +66,9 @@ final class GradeCommand extends Subcommand {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
             throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
+        if (!spec.commandLine().getParseResult().hasMatchedPositional(0)) {
+            HuntFolder.current().ifPresent(hunt -> targets = List.of(hunt.step().name()));
+        }
         GradedWork work = GradedWork.of(LabHome.path(), new TestCatalogue(), targets);
         List<TestCase> tests = work.tests();
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
@@ -114,6 +118,7 @@ final class GradeCommand extends Subcommand {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
         new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
+        HuntCommand.printEndIfSolved(out());
 
         if (json != null) {
             Json.write(json, report);

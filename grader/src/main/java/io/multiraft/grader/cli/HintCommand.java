@@ -6,6 +6,7 @@ import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.HintText;
@@ -102,8 +103,9 @@ final class HintCommand implements Callable<Integer> {
 
     /** The step that the student is working on, or the last one if all are complete. */
     private static String currentStep(ProgressFile progress, TestCatalogue catalogue) {
-        return progress.currentStep(catalogue.all())
-                .map(StepProgress::step)
+        return HuntFolder.current()
+                .map(hunt -> hunt.step().name())
+                .or(() -> progress.currentStep(catalogue.all()).map(StepProgress::step))
                 .or(() -> Streams.findLast(progress.steps(catalogue.all()).stream()
                         .filter(step -> step.assignment() != null)
                         .map(StepProgress::step)))

@@ -19,6 +19,7 @@ final class WatchCommand extends Subcommand {
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
         new Watch(LabHome.path(), step).run();
+        HuntCommand.printEndIfSolved(out());
         return ExitCode.OK;
     }
 }

@@ -3,16 +3,15 @@ package io.multiraft.grader.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.tests.Graded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +39,15 @@ class RulesTest {
         assertThat(new TestCatalogue().all().stream().map(TestCase::step).distinct())
                 .containsExactlyInAnyOrderElementsOf(
                         LabStep.ALL.stream().map(LabStep::name).toList());
+    }
+
+    @Test
+    void aBugHuntCanQuoteAndExplainTheRules() {
+        LabStep.REQUIRED.forEach(step -> assertThat(step.rules().keySet()).allMatch(id -> new Rule(id).isExplained()));
+        assertThat(new Rule("1A.9").wording(HOME))
+                .contains("at most one candidate", "[1A.9]")
+                .doesNotContain("*", "[1A.4]");
+        assertThat(new Rule("1B.16").wording(HOME)).contains("1 MiB").doesNotContain("|");
     }
 
     @Test
@@ -71,14 +79,11 @@ class RulesTest {
                 .isTrue();
     }
 
-    private void collectWhatNamesRules() throws ReflectiveOperationException, BadPatchException {
+    private void collectWhatNamesRules() throws BadPatchException {
         GraderSources.catalogue().forEach((key, entry) -> entry.rules().forEach(rule -> findings.put(rule, key)));
         for (TestCase test : new TestCatalogue().all()) {
             if (!test.hidden()) {
-                Graded graded = Class.forName(test.className())
-                        .getDeclaredMethod(test.name(), Class.forName(test.trialClass()))
-                        .getAnnotation(Graded.class);
-                Splitter.on(' ').omitEmptyStrings().split(graded.rules()).forEach(rule -> tests.put(rule, test.name()));
+                test.rules().forEach(rule -> tests.put(rule, test.name()));
             }
         }
         for (PatchRepository.Entry entry : PatchRepository.mutants(HOME).all()) {

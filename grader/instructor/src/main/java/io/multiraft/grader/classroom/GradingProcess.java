@@ -6,6 +6,7 @@ import io.multiraft.grader.console.LanguageChoice;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.report.GradeReport;
@@ -47,7 +48,7 @@ final class GradingProcess {
      * @param timedOut whether the process was ended because of the time limit
      * @param messages beginning of what it has printed to standard error
      */
-    record Outcome(Optional<GradeReport> report, boolean timedOut, int exitCode, String messages) {}
+    record Outcome<T>(Optional<T> report, boolean timedOut, int exitCode, String messages) {}
 
     /**
      * Takes the parameters that are the same for all submissions.
@@ -61,16 +62,29 @@ final class GradingProcess {
     }
 
     /** Grades the repository that consists of {@code code}. */
-    Outcome grade(String lab, Map<String, byte[]> code, Settings settings) {
+    Outcome<GradeReport> grade(String lab, Map<String, byte[]> code, Settings settings) {
         return grade(List.of(lab, "--brief"), code, settings, Language.ENGLISH); // its messages are stored
     }
 
     /** Runs one test of this repository. If it fails, the report names the page that shows the failure. */
-    Outcome analyse(String test, Map<String, byte[]> code, Settings settings) {
+    Outcome<GradeReport> analyse(String test, Map<String, byte[]> code, Settings settings) {
         return grade(List.of(test), code, settings, Language.current());
     }
 
-    private Outcome grade(List<String> target, Map<String, byte[]> code, Settings settings, Language language) {
+    /** Searches for a bug to plant in this repository. */
+    Outcome<PlantedBug> plant(Map<String, byte[]> code, Settings settings, PlantedBug.Request request) {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-submission-")) {
+            FileAccess.writeAll(folder.path().resolve(SubmissionResult.ANYBODY), code);
+            Json.write(folder.path().resolve("request.json"), request);
+            List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.mutants.hunt.BugSearch");
+            command.addAll(List.of(SubmissionResult.ANYBODY, "request.json", "bug.json"));
+            return FileAccess.unchecked(() ->
+                    run(command, folder.path(), Files.createFile(folder.path().resolve("bug.json")), PlantedBug.class));
+        }
+    }
+
+    private Outcome<GradeReport> grade(
+            List<String> target, Map<String, byte[]> code, Settings settings, Language language) {
         try (TemporaryFolder sources = new TemporaryFolder("lab-submission-")) {
             FileAccess.writeAll(sources.path().resolve(SubmissionResult.ANYBODY), code);
             Path reportFile = Files.createTempFile("lab-report-", ".json");
@@ -92,7 +106,7 @@ final class GradingProcess {
                     command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
                     command.addAll(List.of("--sandbox", sandbox.name()));
                 }
-                return run(command, sources.path(), reportFile);
+                return run(command, sources.path(), reportFile, GradeReport.class);
             } finally {
                 Files.deleteIfExists(reportFile);
                 Files.deleteIfExists(seedOption);
@@ -116,7 +130,7 @@ final class GradingProcess {
         return options;
     }
 
-    private Outcome run(List<String> command, Path folder, Path reportFile) throws IOException {
+    private <T> Outcome<T> run(List<String> command, Path folder, Path reportFile, Class<T> type) throws IOException {
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -138,8 +152,8 @@ final class GradingProcess {
                 throw new CancellationException("the grading was cancelled"); // so that no result is stored
             }
             boolean hasReport = ended && Files.size(reportFile) > 0;
-            return new Outcome(
-                    hasReport ? Optional.of(Json.read(reportFile, GradeReport.class)) : Optional.empty(),
+            return new Outcome<>(
+                    hasReport ? Optional.of(Json.read(reportFile, type)) : Optional.empty(),
                     !ended,
                     exitCode,
                     messages.join());

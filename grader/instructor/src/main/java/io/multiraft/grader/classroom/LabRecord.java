@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
@@ -60,6 +61,11 @@ public final class LabRecord {
 
     public LabStore store() {
         return store;
+    }
+
+    /** The marks of the bug hunts about this lab. */
+    public MarkSheets marks() {
+        return new MarkSheets(store.huntFolder());
     }
 
     /** The students and teams of this lab. */

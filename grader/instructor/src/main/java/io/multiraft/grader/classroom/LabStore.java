@@ -53,6 +53,11 @@ public final class LabStore {
                 .isPresent();
     }
 
+    /** The folder with the {@link Meetings} about this lab. */
+    public Path huntFolder() {
+        return folder.resolve("hunt");
+    }
+
     private Path file(Revision revision) {
         return folder.resolve("graded").resolve(revision.result() + ".json");
     }

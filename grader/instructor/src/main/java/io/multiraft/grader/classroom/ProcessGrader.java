@@ -9,6 +9,7 @@ import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.plan.CourseReview;
 import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.publish.GraderProgram;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.text.Text;
@@ -81,7 +82,7 @@ public final class ProcessGrader implements CodeGrader {
                 hash,
                 settings,
                 status == Status.TIMED_OUT ? options.timeLimitMinutes() : null);
-        GradingProcess.Outcome outcome;
+        GradingProcess.Outcome<GradeReport> outcome;
         try {
             outcome = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox)
                     .grade(lab, code, settings);

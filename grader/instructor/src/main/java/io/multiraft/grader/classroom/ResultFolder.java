@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * lab1/facts.json    the {@link LabFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded  the {@link LabStore}
+ * lab1/hunt          the {@link Meetings} and their marks
  * lab1/results, sources, replaced, copied
  *                    the {@link WorkingCopies}
  * </pre>

@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -58,12 +59,32 @@ public final class ResultMerge {
                             || !Collections.disjoint(lab.membersOf(attempt), lab.submissions()))
                     .toList();
             own.store().addAll(lab.store(), lab.facts().attempts());
+            addHunts(lab, own);
             if (ours.labs().containsKey(lab.name())) {
                 compareOptions(source, own, lab);
                 target.write(own.with(united(own.facts(), lab.facts(), united(own, lab.store(), attempts))));
             } else {
                 target.write(lab);
             }
+        }
+    }
+
+    /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
+    private static void addHunts(LabRecord source, LabRecord own) {
+        Path folder = own.store().huntFolder();
+        if (!Files.exists(folder.resolve("keys"))) {
+            FileAccess.writeAll(
+                    folder.resolve("keys"),
+                    FileAccess.readAll(source.store().huntFolder().resolve("keys")));
+        }
+        for (Path sheet : source.marks().files()) {
+            byte[] content = FileAccess.readBytes(sheet);
+            String name = sheet.getFileName().toString();
+            while (Files.exists(folder.resolve(name))
+                    && !Arrays.equals(content, FileAccess.readBytes(folder.resolve(name)))) {
+                name = name.replaceFirst("\\.", "_.");
+            }
+            FileAccess.write(folder.resolve(name), content);
         }
     }
 

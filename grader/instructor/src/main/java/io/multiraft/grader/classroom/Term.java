@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.LabStep;
 import java.util.Comparator;
@@ -73,6 +74,19 @@ public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, L
                         .reduce(own, Roster::including))
                 .map(read::replacing)
                 .orElse(read);
+    }
+
+    /** The names of the bug hunts that have a sheet for marks, such as {@code lab1-hunt}. */
+    public List<String> hunts() {
+        return labs.values().stream()
+                .filter(lab -> !lab.marks().files().isEmpty())
+                .map(lab -> lab.name() + MarkSheets.SUFFIX)
+                .toList();
+    }
+
+    /** The assignment that the hunt {@code name} is about; any other name stays as it is. */
+    public static String assignmentOf(String name) {
+        return name.replaceFirst(MarkSheets.SUFFIX + "$", "");
     }
 
     /** The names of all tests that were hidden in any grading. */

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.CourseFile;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
@@ -20,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +45,7 @@ public final class StudentRepository {
             "docs/programming-model.md",
             "docs/testing.md",
             "docs/explore.md",
+            "docs/hunts.md",
             "docs/book-map.md",
             "docs/simulation.md",
             "docs/glossary.md",
@@ -125,8 +129,10 @@ public final class StudentRepository {
     }
 
     private void addCode() {
+        Map<String, Skeleton> skeletons = Maps.toMap(labs, lab -> Skeleton.of(home, lab));
+        add(Skeleton.PUBLISHED, Json.toIndentedText(skeletons.values()));
         for (String lab : labs) {
-            Skeleton skeleton = Skeleton.of(home, lab);
+            Skeleton skeleton = skeletons.get(lab);
             String module = skeleton.module() + "/";
             copy(
                     module + "pom.xml",
@@ -214,6 +220,7 @@ public final class StudentRepository {
                 readme("student-readme")
                         .replace("{assignments}\n", new StudentCourse(home, catalogue).readmeSection(language))
                         .replace("{labs}\n", labRows()));
+        addPage("AGENTS.md", readme("for-assistants"));
         addPage("reference/README.md", readme("reference-readme"));
         for (String lab : labs) {
             String module = Skeleton.of(home, lab).module();

@@ -2,6 +2,7 @@
 package io.multiraft.grader.course;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
@@ -27,8 +28,9 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
      * @throws IllegalArgumentException if its course file has a mistake
      */
     public static Course of(Path home) {
-        if (Files.exists(home.resolve(PATH))) {
-            return new CourseFile(home).read();
+        Path repository = LabHome.repositoryOf(home);
+        if (Files.exists(repository.resolve(PATH))) {
+            return new CourseFile(repository).read();
         }
         List<Assignment> labs = Lists.transform(LabDescription.NAMES, lab -> Assignment.of(lab, requiredStepsOf(lab)));
         return new Course(List.copyOf(labs), List.of(), TomlValue.MISSING);

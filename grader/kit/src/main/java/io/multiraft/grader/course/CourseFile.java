@@ -24,7 +24,7 @@ public final class CourseFile {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}_-]{0,39}");
 
     private static final Pattern RESERVED =
-            Pattern.compile("(?i)\\d[A-Z]|puzzle-.*|all|given|scenarios|exports|feedback"
+            Pattern.compile("(?i)\\d[A-Z]|puzzle-.*|.*-hunt|all|given|scenarios|exports|feedback"
                     + "|replaced-rosters|student|submission|name|id|total|remarks|con|prn|aux|nul|(com|lpt)\\d");
 
     private final TomlValue root;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
 import java.util.List;
@@ -54,6 +56,14 @@ public final class Hints {
                         Stream.of("CommandValidator", "Quorum", "RoleState"), // these are named only in sentences
                         all().flatMap(hint -> hint.method().stream()).map(method -> method.split("\\.", 2)[0]))
                 .collect(Collectors.toSet());
+    }
+
+    /** The rules of {@code step} for which hints name each method, such as {@code RaftLog.append}. */
+    public static SetMultimap<String, String> rulesByMethod(LabStep step) {
+        SetMultimap<String, String> rules = HashMultimap.create();
+        all().filter(hint -> step.rules().keySet().containsAll(hint.cites()))
+                .forEach(hint -> hint.method().ifPresent(method -> rules.putAll(method, hint.cites())));
+        return rules;
     }
 
     /** The hint with this id, if there is one. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.load;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +58,7 @@ public record ReferenceJar(Path file, String packageName) {
     }
 
     static Stream<ReferenceJar> withPackage(Path home, String packageName) {
-        return filesIn(home.resolve(FOLDER)).stream()
+        return filesIn(LabHome.repositoryOf(home).resolve(FOLDER)).stream()
                 .map(file -> new ReferenceJar(file, packageName))
                 .filter(jar -> jar.read(
                         zip -> zip.stream().anyMatch(entry -> entry.getName().startsWith(jar.prefix()))));

@@ -7,6 +7,7 @@ import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,10 +65,12 @@ public record SourceTree(Path root, String packageName) {
     }
 
     static SourceTree ofReference(Path home, Layer layer) {
-        return new SourceTree(home.resolve("solutions/src/main/java"), REFERENCE_PACKAGES + layer.lab());
+        return new SourceTree(
+                LabHome.repositoryOf(home).resolve("solutions/src/main/java"), REFERENCE_PACKAGES + layer.lab());
     }
 
-    static SourceTree ofStudent(Path repository, Layer layer) {
+    /** The package of {@code layer} in a student's repository. It may have no files. */
+    public static SourceTree ofStudent(Path repository, Layer layer) {
         return new SourceTree(
                 repository.resolve(layer.module()).resolve("src/main/java"), "io.multiraft." + layer.lab());
     }

@@ -3,6 +3,7 @@ package io.multiraft.grader.skeleton;
 
 import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.load.TodoTexts;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  * @param files content of each file by its path relative to the module
  */
 public record Skeleton(String module, Map<String, String> files) {
+    /** Where a repository without the reference has {@link #allFiles}. */
+    public static final String PUBLISHED = "grader/skeleton.json";
+
     private static final String SOLUTIONS = "solutions/src/main/java";
     private static final String SOLUTIONS_PACKAGE = "io.multiraft.solutions.";
 
@@ -46,6 +51,16 @@ public record Skeleton(String module, Map<String, String> files) {
      */
     public static Skeleton of(Path home, String lab) {
         return upTo("", home, lab);
+    }
+
+    /** The text of each file with which the students of the repository {@code home} have started, by its path. */
+    public static SortedMap<String, String> allFiles(Path home) {
+        Stream<Skeleton> skeletons = Files.exists(home.resolve(PUBLISHED))
+                ? Stream.of(Json.read(home.resolve(PUBLISHED), Skeleton[].class))
+                : labs(home).stream().map(lab -> of(home, lab));
+        SortedMap<String, String> all = new TreeMap<>();
+        skeletons.forEach(each -> each.files.forEach((name, text) -> all.put(each.module + "/" + name, text)));
+        return all;
     }
 
     /** The reference solution of {@code lab} without the steps after {@code lastStep}, for example {@code 1B}. */

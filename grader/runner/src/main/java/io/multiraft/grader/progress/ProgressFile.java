@@ -77,11 +77,11 @@ public final class ProgressFile {
         }
     }
 
-    /** A hash of the student's code that the tests of {@code lab} use; empty if there is none. */
+    /** A hash of the student's code that the tests of {@code lab} use; empty if it cannot be read. */
     public static String sourceHash(Path home, String lab) {
         try {
             return LabDescription.named(lab).layers().stream()
-                    .map(layer -> SourceTree.of(home, OWN_CODE, layer))
+                    .map(layer -> SourceTree.ofStudent(home, layer))
                     .distinct()
                     .map(SourceTree::hash)
                     .collect(Collectors.joining("-"));
@@ -224,6 +224,13 @@ public final class ProgressFile {
                                 .toList()))
                 .filter(step -> step.tests() > 0) // a repository may contain only the first labs
                 .toList();
+    }
+
+    /** Whether the present code has earned all points of {@code tests}, which belong to {@code step}. */
+    public boolean hasCompleted(LabStep step, List<TestCase> tests) {
+        StepProgress progress = progress(step, tests);
+        return !progress.outdated()
+                && (progress.passed() == tests.size() || (progress.score() > 0 && progress.isComplete()));
     }
 
     private StepProgress progress(LabStep step, List<TestCase> tests) {

@@ -165,7 +165,7 @@ final class FailureReporter {
     }
 
     /** Describes a failure for which there is no schedule file, trace or page. */
-    private static Failure describeWithoutFiles(PlannedTest planned, RunOutcome failed, String layer, String replay) {
+    static Failure describeWithoutFiles(PlannedTest planned, RunOutcome failed, String layer, String replay) {
         Failure.Run run = failed.lastRun()
                 .map(last -> new Failure.Run(
                         last.micros(),

@@ -75,7 +75,7 @@ record GradeReportBuilder(
                 name, !open.isEmpty() && Status.isNotStarted(statuses) ? Status.NOT_STARTED : status, tests, open);
     }
 
-    private GradeReport.Test test(Grading.Tally tally) {
+    GradeReport.Test test(Grading.Tally tally) {
         List<RunOutcome> outcomes = tally.outcomes();
         Map<String, Long> coverage = new TreeMap<>();
         long runs = 0;

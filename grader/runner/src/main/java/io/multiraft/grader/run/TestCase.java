@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Splitter;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Layer;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * A graded test.
@@ -84,6 +86,15 @@ public record TestCase(
     /** The title in the reader's language. */
     public String shownTitle() {
         return TestTitles.of(name, title).shown();
+    }
+
+    /** The rules of the handouts that the test is about; none for a test of the whole system. */
+    public List<String> rules() {
+        Class<?> type = ReflectionSupport.tryToLoadClass(className).toOptional().orElseThrow();
+        Method test = ReflectionSupport.findMethod(type, name, trialClass).orElseThrow();
+        return Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToList(test.getAnnotation(Graded.class).rules());
     }
 
     /** The test method. */

@@ -7,6 +7,7 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Points;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.text.Names;
@@ -43,11 +44,12 @@ public final class TestCatalogue {
     }
 
     /**
-     * Finds the graded tests of the labs in the repository {@code home}, where instructors may have changed the points.
+     * Finds the graded tests of the labs in the repository of {@code folder}, where instructors may have changed the points.
      *
      * @throws IllegalArgumentException if the course file or the {@link Points} are invalid
      */
-    public TestCatalogue(Path home) {
+    public TestCatalogue(Path folder) {
+        Path home = LabHome.repositoryOf(folder);
         scenarios = new Scenarios(home);
         List<TestCase> all =
                 ReflectionSupport.findAllClassesInPackage(TESTS, type -> true, name -> name.endsWith("Tests")).stream()

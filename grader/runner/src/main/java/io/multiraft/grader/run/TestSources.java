@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
+import io.multiraft.grader.launcher.LabHome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +18,10 @@ public record TestSources(Path home) {
     public static final String FOLDER = "grader/sources";
 
     private static final String PACKAGE = "io/multiraft/grader/tests";
+
+    public TestSources {
+        home = LabHome.repositoryOf(home);
+    }
 
     /** The files by their path in a source folder. Hidden tests are left out, and so are models of a solution. */
     public SortedMap<String, Path> files() {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -137,7 +138,7 @@ public final class Watch {
 
     private void goToNextStep() {
         Optional<LabStep> next = catalogue.stepAfter(step);
-        if (screen.isStepComplete() && next.isPresent()) {
+        if (screen.isStepComplete() && next.isPresent() && !LabHome.isHunt(home)) {
             step = next.get();
             sourcesHash = ProgressFile.sourceHash(home, step.lab());
             restart(Optional.empty());

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
@@ -176,7 +177,7 @@ final class WatchScreen {
     }
 
     private boolean isLastStep() {
-        return catalogue.stepAfter(step).isEmpty();
+        return LabHome.isHunt(home) || catalogue.stepAfter(step).isEmpty();
     }
 
     private boolean hasPassed(TestCase test) {
@@ -269,6 +270,8 @@ final class WatchScreen {
                 out.println("  " + Text.format("watch.not-started"));
             }
             printTask(paragraphs, withoutResult.get());
+        } else if (isStepComplete() && LabHome.isHunt(home)) {
+            out.println("  " + Text.format("hunt.solved-in-watch"));
         } else if (isStepComplete()) {
             out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
         } else {

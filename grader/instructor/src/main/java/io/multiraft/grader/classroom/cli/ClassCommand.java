@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             ClassTableCommand.class,
             ClassExplainCommand.class,
             ClassFeedbackCommand.class,
+            ClassHuntCommand.class,
             ClassRegradeCommand.class,
             ClassExportCommand.class,
             ClassSimilarCommand.class,

@@ -85,7 +85,7 @@ final class ClassMembers {
      * @throws IllegalArgumentException if there are none
      */
     List<String> named(String who, String lab) {
-        Optional<StudentIndex> index = indexes.get(lab);
+        Optional<StudentIndex> index = indexes.get(Term.assignmentOf(lab));
         if (submissions.containsKey(who)) {
             return List.of(who);
         }

@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.LabStore;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
@@ -40,20 +41,25 @@ public final class Explanation {
     public static List<String> lines(GradeTable table, GradingRules rules, Row row) {
         Explanation explanation = new Explanation(rules, row);
         explanation.lines.add(row.who());
-        table.term().labs().values().forEach(explanation::addLab);
+        table.columns().forEach(name -> explanation.addGrade(name, table.term()));
         explanation.addTotal();
         return explanation.lines.stream().map(UntrustedText::printable).toList();
     }
 
-    private void addLab(LabRecord lab) {
-        LabGrade grade = row.grades().get(lab.name());
+    private void addGrade(String name, Term term) {
+        LabGrade grade = row.grades().get(name);
         lines.add("");
-        lines.add(lab.name() + ": "
+        lines.add(name + ": "
                 + switch (grade.state()) {
                     case FINAL -> grade.text() + " of " + grade.max() + " points";
                     case NOT_GRADED_YET -> "not graded yet";
                     case EXCUSED -> "excused";
                 });
+        Optional.ofNullable(term.labs().get(name)).ifPresent(this::addAttempts);
+        grade.remarks().forEach(remark -> lines.add("  " + remark));
+    }
+
+    private void addAttempts(LabRecord lab) {
         lab.roster()
                 .ifPresent(roster -> Optional.ofNullable(roster.teamsByKey().get(row.name()))
                         .ifPresent(team -> lines.add("  team " + team + ": "
@@ -68,7 +74,6 @@ public final class Explanation {
             lines.add("  attempt " + (i + 1) + " " + verdict(attempt, choice) + ": " + describe(attempt));
             addResults(attempt, lab.store());
         }
-        grade.remarks().forEach(remark -> lines.add("  " + remark));
     }
 
     private static String verdict(Attempt attempt, Choice choice) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.LabFacts;
+import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Download;
@@ -59,6 +61,9 @@ final class GradeCalculation {
             freeDays.put(key, rules.late().freeDays());
         }
         labs.forEach(this::addLab);
+        if (isStrict) { // a mistake in a sheet must not stop a grading
+            term.hunts().forEach(this::addHunt);
+        }
         if (!isAnybodyLate && !rules.late().equals(GradingRules.LateRule.NONE)) {
             notes.add("[late] has no effect, because no submission is late by [deadlines] or [days-late]");
         }
@@ -109,6 +114,27 @@ final class GradeCalculation {
                         lab + ": the correction for " + key + " has no effect, because the student is excused"));
         isAnybodyLate |= lateness.finish();
         addNotes(lab, byRow.values());
+    }
+
+    private void addHunt(String hunt) {
+        String lab = Term.assignmentOf(hunt);
+        HuntGrades marks = new HuntGrades(term.lab(lab).marks(), members.keys(), notes);
+        Map<String, String> excuses = members.byRow("excused", hunt, rules.excused());
+        Map<String, List<Correction>> corrections = corrections(hunt);
+        grades.forEach((key, row) -> row.put(
+                hunt,
+                marks.of(key, row.get(lab), Optional.ofNullable(excuses.get(key)))
+                        .corrected(corrections.getOrDefault(key, List.of()))));
+        List<String> open = List.copyOf(
+                Maps.filterValues(grades, row -> row.get(hunt).isPending()).keySet());
+        if (!open.isEmpty()) {
+            notes.add(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
+                    + term.lab(lab).marks().first());
+        }
+        if (!rules.weights().containsKey(hunt)) {
+            notes.add(
+                    hunt + " does not count for the total; to change this, give it a weight in " + ResultFolder.RULES);
+        }
     }
 
     /** Chooses the attempt of each row, and returns the results that exist. */
@@ -251,14 +277,17 @@ final class GradeCalculation {
                 unused.computeIfAbsent(lab, any -> new ArrayList<>()).add(entry);
         rules.weights().keySet().forEach(lab -> add.accept(lab, "its weight"));
         rules.deadlines().keySet().forEach(lab -> add.accept(lab, "its deadline"));
-        term.order().forEach(unused::remove); // the rules of a whole term are written at its start
+        unused.keySet()
+                .removeIf(name -> term.order()
+                        .contains(Term.assignmentOf(name))); // the rules of a whole term are written at its start
         rules.extensions().keySet().forEach(lab -> add.accept(lab, "[extensions." + lab + "]"));
         rules.daysLate().keySet().forEach(lab -> add.accept(lab, "[days-late." + lab + "]"));
         rules.excused().keySet().forEach(lab -> add.accept(lab, "[excused." + lab + "]"));
         rules.corrections().forEach(each -> add.accept(each.lab(), "the correction for " + each.submission()));
         labs.forEach(unused::remove);
+        term.hunts().forEach(unused::remove);
         Predicate<String> isUnknown =
-                lab -> !term.order().isEmpty() && !term.order().contains(lab);
+                lab -> !term.order().isEmpty() && !term.order().contains(Term.assignmentOf(lab));
         unused.forEach((lab, entries) -> notes.add(lab
                 + (isUnknown.test(lab)
                         ? " was no assignment at the last grading, so these rules have no effect: "

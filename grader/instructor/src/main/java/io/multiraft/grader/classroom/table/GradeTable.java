@@ -73,6 +73,11 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
         return List.copyOf(term.labs().keySet());
     }
 
+    /** All that has a grade: the {@link #labs}, and then their bug hunts. */
+    public List<String> columns() {
+        return rows.isEmpty() ? labs() : List.copyOf(rows.get(0).grades().keySet());
+    }
+
     /** What counts in {@code lab}, by the name of the submission. */
     public SortedMap<String, Choice> choices(String lab) {
         SortedMap<String, Choice> all = new TreeMap<>();

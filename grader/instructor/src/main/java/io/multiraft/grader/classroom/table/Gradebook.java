@@ -45,7 +45,7 @@ public final class Gradebook {
         this.table = table;
         this.request = request;
         this.notes = note -> notes.accept(UntrustedText.printable(note));
-        labs = request.labs(table.term());
+        labs = new ArrayList<>(request.labs(table.term()));
         roster = request.roster(table.term(), labs);
         worksheet = roster.worksheet();
         if (worksheet.isEmpty() && MoodleWorksheet.hasEnglishTitles(roster.header())) {
@@ -54,6 +54,17 @@ public final class Gradebook {
         }
         isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
         rows = Maps.uniqueIndex(table.rows(), Row::name);
+        for (String hunt : table.term().hunts()) {
+            // Canvas needs complete rows, and a meeting that is still to come must not hold back the other grades
+            if (isCanvas
+                    && labs.size() > 1
+                    && rows.values().stream()
+                            .anyMatch(row -> row.grades().get(hunt).isPending())) {
+                labs.remove(hunt);
+                notes.accept("the gradebook leaves out " + hunt
+                        + ", because some marks are missing; for the others, write a gradebook with --lab " + hunt);
+            }
+        }
     }
 
     /**

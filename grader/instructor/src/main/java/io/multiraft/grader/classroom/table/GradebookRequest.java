@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * What an instructor wants to return: this lab, into this column, out of so many points. Each part may be null. It is
@@ -31,8 +32,10 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
                         "a gradebook needs a roster; enter ./lab class grade again with --roster FILE"));
         List<String> all = List.copyOf(term.labs().keySet());
         if (lab != null) {
-            return List.of(term.lab(lab).name());
-        } else if (all.size() == 1 || (!isExplicit() && newest.worksheet().isEmpty())) {
+            return List.of(term.hunts().contains(lab) ? lab : term.lab(lab).name());
+        } else if (!isExplicit() && newest.worksheet().isEmpty()) {
+            return Stream.concat(all.stream(), term.hunts().stream()).toList();
+        } else if (all.size() == 1) {
             return all;
         }
         List<String> owners = all.stream()
@@ -51,7 +54,11 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
 
     /** The list in whose form the grades are returned: that of the lab, unless only today's has a column for it. */
     Roster roster(Term term, List<String> labs) {
-        if (labs.size() > 1) {
+        boolean isHunt = term.hunts().contains(labs.get(0));
+        if (isHunt && export == null && term.roster().orElseThrow().worksheet().isPresent()) {
+            throw new IllegalArgumentException("Moodle needs an assignment of its own for " + lab
+                    + "; download its worksheet, and add --roster FILE");
+        } else if (labs.size() > 1 || isHunt) {
             return export == null ? term.roster().orElseThrow() : export;
         }
         LabRecord record = term.lab(labs.get(0));

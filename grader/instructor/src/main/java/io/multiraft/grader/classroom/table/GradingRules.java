@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -89,8 +90,8 @@ public record GradingRules(
         return new RulesFile(file, assignments).rules();
     }
 
-    /** The weight of {@code lab}. */
+    /** The weight of {@code lab}. A bug hunt counts only if the rules give it one. */
     double weight(String lab) {
-        return weights.isEmpty() ? 1 : weights.getOrDefault(lab, 0.0);
+        return weights.isEmpty() && !lab.endsWith(MarkSheets.SUFFIX) ? 1 : weights.getOrDefault(lab, 0.0);
     }
 }

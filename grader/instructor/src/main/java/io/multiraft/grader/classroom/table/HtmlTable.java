@@ -82,7 +82,7 @@ public final class HtmlTable {
     private void addSubmissionTable() {
 
         html.append("<h1>Submissions</h1>\n<table>\n<tr><th>submission<th class=number>total");
-        for (String lab : table.labs()) {
+        for (String lab : table.columns()) {
             html.append("<th class=number>").append(escaped(lab));
             stepsOf(lab).forEach(step -> html.append("<th class=number>").append(escaped(step)));
         }
@@ -91,7 +91,7 @@ public final class HtmlTable {
             html.append("<tr><td>")
                     .append(escaped(row.student().map(Student::toString).orElse(row.name())));
             html.append("<td class=number><b>" + row.totalText() + "</b>");
-            for (String lab : table.labs()) {
+            for (String lab : table.columns()) {
                 LabGrade grade = row.grades().get(lab);
                 html.append("<td class=number>").append(grade.text());
                 Map<String, GradeReport.Step> results = stepResults(grade.result());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
@@ -50,6 +52,13 @@ final class RulesFile {
         Map<String, Double> weights = byLab(root.get("weights"), this::amount);
         if (!weights.isEmpty() && weights.values().stream().allMatch(weight -> weight == 0)) {
             throw root.get("weights").mistake("all weights are 0; at least one lab must count");
+        }
+        for (String section : List.of("deadlines", "extensions", "days-late")) {
+            for (TomlValue entry : root.get(section).entries()) {
+                if (entry.key().endsWith(MarkSheets.SUFFIX)) {
+                    throw entry.mistake("a bug hunt cannot be late; remove " + entry.key() + " from " + section);
+                }
+            }
         }
         return new GradingRules(
                 weights,
@@ -175,7 +184,8 @@ final class RulesFile {
         });
     }
 
-    private String lab(TomlValue where, String lab) {
+    private String lab(TomlValue where, String name) {
+        String lab = Term.assignmentOf(name);
         if (LabDescription.find(lab).isEmpty()
                 && !assignments.contains(lab)
                 && !LabStep.namesOf(LabStep.ALL).contains(lab)) {
@@ -186,7 +196,7 @@ final class RulesFile {
             throw where.mistake("there is no lab " + lab + "; the labs are "
                     + labs.get(0).name() + " to " + labs.get(labs.size() - 1).name());
         }
-        return lab;
+        return name;
     }
 
     private <T> Map<String, T> table(TomlValue table, Function<TomlValue, T> read) {

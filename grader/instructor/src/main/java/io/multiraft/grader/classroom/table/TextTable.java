@@ -40,7 +40,7 @@ public final class TextTable {
     private static List<String> header(GradeTable table) {
         List<String> header =
                 new ArrayList<>(table.roster().isPresent() ? List.of("student", "name") : List.of("submission"));
-        header.addAll(table.labs());
+        header.addAll(table.columns());
         header.addAll(List.of("total", "remarks"));
         return header;
     }
@@ -49,7 +49,7 @@ public final class TextTable {
         List<String> cells = new ArrayList<>(List.of(row.name()));
         table.roster()
                 .ifPresent(roster -> cells.add(row.student().map(Student::name).orElse("")));
-        table.labs().forEach(lab -> cells.add(row.grades().get(lab).text()));
+        table.columns().forEach(lab -> cells.add(row.grades().get(lab).text()));
         cells.add(row.totalText());
         cells.add(remarks(row));
         return cells;

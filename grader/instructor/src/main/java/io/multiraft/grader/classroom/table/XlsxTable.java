@@ -38,15 +38,15 @@ public final class XlsxTable {
         List<String> header = table.roster().map(Roster::header).orElse(List.of("submission"));
         List<Column> columns = new ArrayList<>();
         IntStream.range(0, header.size())
-                .filter(i ->
-                        !table.labs().contains(header.get(i)) && !header.get(i).matches("total|remarks"))
+                .filter(i -> !table.columns().contains(header.get(i))
+                        && !header.get(i).matches("total|remarks"))
                 .forEach(i -> columns.add(new Column(
                         header.get(i),
                         false,
                         row -> row.student()
                                 .map(student -> student.cells().get(i))
                                 .orElse(i == 0 ? row.name() : ""))));
-        table.labs()
+        table.columns()
                 .forEach(lab -> columns.add(
                         new Column(lab, true, row -> row.grades().get(lab).text())));
         columns.add(new Column("total", true, Row::totalText));

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the mutations of one file of the reference. Only lines that students write are changed. */
-final class Mutations {
+public final class Mutations {
     private static final Pattern REGION = Pattern.compile("// region (\\d[A-Z])");
 
     /** Marks a statement that students add to a finished method in a later step. */
@@ -87,7 +87,7 @@ final class Mutations {
     }
 
     /** Whether {@code node} only throws an exception or emits a trace event. No handout prescribes their details. */
-    private static boolean isDiagnostic(Node node) {
+    public static boolean isDiagnostic(Node node) {
         return node instanceof ThrowStmt
                 || (node instanceof ExpressionStmt statement
                         && statement.getExpression() instanceof MethodCallExpr call

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The kinds of changes that make mutants. They work without types, so some results do not compile. */
-final class Operators {
+public final class Operators {
     private static final Map<Operator, Operator> SIMILAR_OPERATORS = Map.of(
             Operator.LESS, Operator.LESS_EQUALS,
             Operator.LESS_EQUALS, Operator.LESS,
@@ -107,7 +107,8 @@ final class Operators {
         };
     }
 
-    private static boolean isMinOrMax(MethodCallExpr call) {
+    /** Whether {@code call} chooses the lower or the higher of two values. */
+    public static boolean isMinOrMax(MethodCallExpr call) {
         return List.of("min", "max").contains(call.getNameAsString())
                 && call.getArguments().size() == 2;
     }
@@ -119,7 +120,7 @@ final class Operators {
     }
 
     /** The text of {@code node} as it stands in the source. */
-    static String text(Node node) {
+    public static String text(Node node) {
         return node.getTokenRange().orElseThrow().toString();
     }
 }

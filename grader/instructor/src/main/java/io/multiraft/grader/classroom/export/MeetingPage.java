@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.export;
+
+import com.google.common.html.HtmlEscapers;
+import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.hunt.Rule;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+
+/** The printable page that an assistant takes to a meeting. It fills the placeholders of {@code meeting.html}. */
+public final class MeetingPage {
+    private MeetingPage() {}
+
+    /** The page for {@code bug}, in the reader's language. The handouts of the repository {@code home} state the rules. */
+    public static String of(Text title, PlantedBug bug, Path home) {
+        StringBuilder html = new StringBuilder(element("title", title.shown()) + element("h1", title.shown()));
+        html.append(element(
+                "p",
+                Text.format(
+                        "hunt.page-start", bug.step(), LabStep.named(bug.step()).titleText())));
+        html.append(element("h2", Text.format("hunt.page-change")));
+        html.append(element("p", Text.format("hunt.change", bug.file(), Integer.toString(bug.line()))))
+                .append("<pre>");
+        bug.change().forEach(line -> html.append(element(line.matches("[+-].*") ? "mark" : "span", line)));
+        html.append("</pre>").append(element("h2", Text.format("hunt.page-failure")));
+        bug.failureLines().forEach(line -> html.append(element("p", line)));
+        for (Rule rule : bug.brokenRules()) {
+            html.append(element("h2", Text.format("hunt.page-rule", rule.id())) + element("p", rule.wording(home)));
+            html.append(element("h3", Text.format("hunt.page-question", rule.question())));
+            html.append(element("p", Text.format("hunt.page-answer", rule.reason())));
+        }
+        html.append(element("h2", Text.format("hunt.page-rubric"))).append("<table>");
+        for (String part : MarkSheets.PARTS) {
+            html.append("<tr>").append(element("th", Text.format("hunt.part." + part)));
+            for (int points = MarkSheets.POINTS_PER_PART; points >= 0; points--) {
+                html.append(element("td", "☐ " + points + ": " + Text.format("hunt.rubric." + part + "." + points)));
+            }
+        }
+        return FileAccess.resource(MeetingPage.class, "meeting.html")
+                .replace("{language}", Language.current().tag())
+                .replace("{content}", html + "</table>");
+    }
+
+    private static String element(String tag, String text) {
+        return "<" + tag + ">" + HtmlEscapers.htmlEscaper().escape(text) + "</" + tag + ">\n";
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Tries the first runs of tests on many versions of one package, with the seed that students use. */
+public final class QuickRuns implements AutoCloseable {
+    /** No grade depends on these runs, so a version that hangs is given up early. */
+    private static final List<String> OPTIONS = Stream.concat(
+                    WorkerPool.FAST_START_OPTIONS.stream(), Stream.of(new Timeouts(2_000, 2_000, 20_000).jvmOption()))
+            .toList();
+
+    private static final RunSeeds SEEDS = RunSeeds.from(1);
+
+    private final ImplementationChoice choice;
+    private final Optional<Sandbox> isolation;
+    private final LayerCompiler compiler;
+    private final CompiledLayers original;
+    private final TemporaryFolder classes = new TemporaryFolder("lab-versions");
+    private Workers workers;
+
+    /** Uses the layers on which a grading of the repository {@code code} runs {@code test}. */
+    public QuickRuns(Path home, Path code, TestCase test, Optional<Sandbox> isolation) {
+        this.isolation = isolation;
+        choice = ImplementationChoice.all(code.toString());
+        compiler = new LayerCompiler(
+                classes.path(),
+                isolation
+                        .<LayerCompiler.Compilation>map(SubmissionCompiler::new)
+                        .orElse(LayerCompiler::compileInThisProcess));
+        original = new Grading(home, choice, SEEDS, isolation, 2, (completed, total, events) -> {}).classesFor(test);
+        workers = newWorkers();
+        workers.warmUp(test.method());
+    }
+
+    private Workers newWorkers() {
+        return isolation.isPresent()
+                ? new IsolatedWorkers(isolation.get(), OPTIONS)
+                : new WorkerPool(Runtime.getRuntime().availableProcessors(), OPTIONS);
+    }
+
+    /** The layers without any change. */
+    public CompiledLayers original() {
+        return original;
+    }
+
+    /** The layers with this {@code version} of one package; empty if it does not compile. */
+    public Optional<CompiledLayers> compile(SourceTree version) {
+        // isolated workers keep a process for each version
+        if (!(workers instanceof WorkerPool pool) || pool.hasCrashed()) {
+            workers.close();
+            workers = newWorkers();
+        }
+        try {
+            return Optional.of(original.with(compiler.compile(version)));
+        } catch (ImplementationException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The result of {@code test}, unless its first {@code runs} runs pass. */
+    public Optional<GradeReport.Test> failure(TestCase test, long runs, CompiledLayers layers) {
+        RunOutcome outcome = workers.execute(
+                new RunRequest.Runs(test.method(), layers, SEEDS.of(test.method(), 0, Math.min(runs, test.runs()))));
+        Grading.Tally tally = new Grading.Tally(new PlannedTest(test, choice, layers, Optional.empty()));
+        tally.add(0, outcome);
+        GradeReportBuilder builder = new GradeReportBuilder(
+                SEEDS.base(),
+                (planned, failed) -> FailureReporter.describeWithoutFiles(planned, failed, null, null),
+                compiler);
+        return outcome.hasPassed() ? Optional.empty() : Optional.of(builder.test(tally));
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+        classes.close();
+    }
+}
