@@ -94,7 +94,7 @@ public final class FaultInjector {
                 Fault fault = trigger.when.fault();
                 simulation.record(triggeringNode, "trigger", event);
                 if (fault.atMicros() == 0) {
-                    simulation.beginOrDefer(() -> begin(fault, triggeringNode));
+                    simulation.driver().beginOrDefer(() -> begin(fault, triggeringNode));
                 } else {
                     simulation.after(fault.atMicros(), () -> begin(fault, triggeringNode));
                 }

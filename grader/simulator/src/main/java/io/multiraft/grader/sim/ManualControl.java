@@ -123,7 +123,7 @@ public final class ManualControl {
     /** Fires a timer. All clocks advance to its time first, because a timer may be late, but never early. */
     public void fire(Timer timer) {
         advanceTo(timer.dueMicros);
-        perform(() -> simulation.expire(timer.node, timer.name));
+        perform(() -> simulation.driver().expire(timer.node, timer.name));
     }
 
     /** Lets time pass in which nothing happens. */
